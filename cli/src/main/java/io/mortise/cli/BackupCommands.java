@@ -40,6 +40,13 @@ final class BackupCommands {
                                 + " the file's absolute path on the broker's machine.")
         private Path place = Path.of("");
 
+        @Option(
+                names = "--local-only",
+                description =
+                        "Omits the records that are in the object store. A restore then needs that"
+                                + " store.")
+        private boolean localOnly;
+
         @Override
         void run(ControlClient broker) {
             Path file = broker.isRemote() ? place : place.toAbsolutePath().normalize();
@@ -51,6 +58,9 @@ final class BackupCommands {
                                         .formatted(cluster, TIME.format(Instant.now())));
             }
             var body = ControlClient.MAPPER.createObjectNode().put("file", file.toString());
+            if (localOnly) {
+                body.put("localOnly", true);
+            }
             JsonNode made = broker.send("POST", "/backups", body);
             out().println(
                             "backup %s: %s logs, %s batches, %s bytes"

@@ -5,6 +5,8 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,7 +20,8 @@ import java.time.Instant;
         subcommands = {
             RemoteCommands.Status.class,
             RemoteCommands.Sync.class,
-            RemoteCommands.Check.class
+            RemoteCommands.Check.class,
+            RemoteCommands.Rebuild.class
         })
 final class RemoteCommands {
     private RemoteCommands() {}
@@ -44,12 +47,21 @@ final class RemoteCommands {
                                     + (backup.isNumber()
                                             ? Instant.ofEpochMilli(backup.asLong())
                                             : "none since this node became active"));
+            JsonNode graceEnd = status.path("graceEndTimestamp");
+            if (graceEnd.isNumber()) {
+                out().println(
+                                "grace period  older objects are kept until "
+                                        + Instant.ofEpochMilli(graceEnd.asLong())
+                                        + ", or the next 'mortise remote sync'");
+            }
         }
     }
 
     @Command(
             name = "sync",
-            description = "Uploads what is due, writes a backup and deletes unneeded objects now.")
+            description =
+                    "Uploads what is due, writes a backup and deletes unneeded objects now. Ends"
+                            + " the grace period after a start.")
     static final class Sync extends BrokerCommand {
         @Option(
                 names = "--take-over",
@@ -60,7 +72,8 @@ final class RemoteCommands {
 
         @Override
         void run(ControlClient broker) {
-            JsonNode result = broker.send("POST", "/remote/sync?takeOver=" + takeOver, null);
+            JsonNode result =
+                    showWarning(broker.send("POST", "/remote/sync?takeOver=" + takeOver, null));
             out().println(
                             "the object store is up to date; "
                                     + text(result, "deletedObjects")
@@ -83,7 +96,105 @@ final class RemoteCommands {
                                     .formatted(text(found, "objects"), text(found, "orphans")));
             if (!problems.isEmpty()) {
                 throw CommandFailure.refused(
-                        problems.size() + " missing or damaged; the listed records are not served");
+                        problems.size()
+                                + " missing or damaged; the listed records are not served. For an"
+                                + " index, see 'mortise remote rebuild'");
+            }
+        }
+    }
+
+    @Command(
+            name = "rebuild",
+            description =
+                    "Rebuilds lost indexes from the data objects. Without --apply, it only shows"
+                            + " what it would do.")
+    static final class Rebuild extends BrokerCommand {
+        @Option(names = "--topic", paramLabel = "NAME", description = "Examines only this topic.")
+        private @Nullable String topic;
+
+        @Option(names = "--apply", description = "Writes the indexes.")
+        private boolean apply;
+
+        @Option(
+                names = "--take-over",
+                description =
+                        "Required if this broker is fenced: fences the broker that has claimed the"
+                                + " store.")
+        private boolean takeOver;
+
+        @Option(
+                names = "--force",
+                description =
+                        "Accepts an index that differs from the lost one. Readers then skip its"
+                                + " missing offsets.")
+        private boolean force;
+
+        @Override
+        void run(ControlClient broker) {
+            var body =
+                    ControlClient.MAPPER
+                            .createObjectNode()
+                            .put("apply", apply)
+                            .put("takeOver", takeOver)
+                            .put("force", force);
+            if (topic != null) {
+                body.put("topic", topic);
+            }
+            JsonNode report = broker.send("POST", "/remote/rebuild", body);
+            JsonNode partitions = report.path("partitions");
+            boolean fenced = report.path("fenced").asBoolean();
+            partitions.forEach(this::print);
+            if (partitions.isEmpty()) {
+                out().println(
+                                "no index needs to be rebuilt"
+                                        + (fenced && !apply
+                                                ? ". To end this broker's fencing, run 'mortise"
+                                                        + " remote sync --take-over'"
+                                                : ""));
+            } else if (apply) {
+                out().println("rebuilt indexes: " + partitions.size());
+            } else {
+                boolean complete =
+                        partitions.valueStream().allMatch(it -> it.path("complete").asBoolean());
+                if (fenced) {
+                    out().println(
+                                    "Another broker, or a newer state of this one, has claimed the"
+                                        + " store. A take-over fences it, and deletes its newer"
+                                        + " records after a day. To keep those, use 'mortise backup"
+                                        + " restore --remote'.");
+                }
+                out().println(
+                                "Nothing was changed. To rebuild, add --apply"
+                                        + (fenced ? " --take-over" : "")
+                                        + (complete ? "" : " --force"));
+            }
+        }
+
+        private void print(JsonNode row) {
+            out().println(
+                            "topic '%s' partition %s of tenant '%s': %s"
+                                    .formatted(
+                                            text(row, "topic"),
+                                            text(row, "partition"),
+                                            text(row, "tenant"),
+                                            text(row, "fault")));
+            out().println(
+                            "  found %s of %s; %s"
+                                    .formatted(
+                                            StorageCommands.List.size(row.path("bytes")),
+                                            StorageCommands.List.size(row.path("previousBytes")),
+                                            row.path("complete").asBoolean()
+                                                    ? "no record is lost"
+                                                    : text(row, "missingOffsets")
+                                                            + " offsets are missing. If the topic"
+                                                            + " is compacted, older or deleted"
+                                                            + " values may return"));
+            for (JsonNode gap : row.path("gaps")) {
+                out().println(
+                                "  missing: offsets "
+                                        + gap.path("from").asLong()
+                                        + " to "
+                                        + (gap.path("to").asLong() - 1));
             }
         }
     }

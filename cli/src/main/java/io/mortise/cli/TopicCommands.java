@@ -80,7 +80,7 @@ final class TopicCommands {
                 body.put("partitions", partitions);
             }
             configs.forEach(body.putObject("configs")::put);
-            JsonNode topic = broker.send("POST", "/topics", body);
+            JsonNode topic = showWarning(broker.send("POST", "/topics", body));
             out().println(
                             "topic '%s' is created with %s partitions, durability %s"
                                     .formatted(
@@ -274,7 +274,7 @@ final class TopicCommands {
                 throw CommandFailure.misused(
                         "nothing to change: give --set, --reset or --partitions");
             }
-            broker.send("PATCH", "/topics/" + encoded(name), body);
+            showWarning(broker.send("PATCH", "/topics/" + encoded(name), body));
             out().println("topic '" + name + "' is changed");
         }
     }

@@ -153,7 +153,7 @@ final class ClusterRun {
         nodes.forEach(it -> counts.merge(Event.DISK_ERROR, (long) it.diskErrors(), Long::sum));
         nodes.forEach(it -> counts.merge(Event.COPY, (long) it.copies(), Long::sum));
         if (bucket != null) {
-            Objects.requireNonNull(leader().remote).checkNoOrphans(this::await);
+            Objects.requireNonNull(leader().remote).checkNoOrphans(this::await, false);
             counts.put(Event.DELETED_OBJECT, bucket.deletions());
         }
         nodes.forEach(SimulatedNode::stop);

@@ -207,7 +207,7 @@ final class History implements World {
         }
         checkAll();
         if (bucket != null) {
-            life().remote().checkNoOrphans(this::await);
+            life().remote().checkNoOrphans(this::await, true);
         }
         died();
     }

@@ -136,7 +136,7 @@ final class Life {
             topics = new BrokerTopics(metadata, TopicPolicy.DEFAULT, logs, logs, 1, random);
             if (remote != null) {
                 topics.allowTieringUnless(() -> null);
-                remote.activate();
+                remote.activate(false);
             }
         } catch (IOException | RuntimeException e) {
             die();

@@ -208,7 +208,7 @@ final class NodeProcess {
         if (remote != null) {
             replicator.metadata().raiseFeatureLevel(FeatureLevel.LATEST);
             topics.allowTieringUnless(() -> null);
-            remote.activate();
+            remote.activate(random.nextInt(4) > 0);
         }
         var created =
                 new DeliveryServices(

@@ -86,6 +86,9 @@ enum PlantedDefect {
         }
     },
 
+    /** A start is taken for a failover, so a copy of a broker sweeps at once. */
+    START_WITHOUT_GRACE,
+
     /** Objects are named with the previous epoch, so a sweep takes those of the current one. */
     SWEEP_OF_CURRENT_EPOCH {
         @Override

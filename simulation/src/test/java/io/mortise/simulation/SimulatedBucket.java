@@ -57,6 +57,8 @@ final class SimulatedBucket {
     private MetadataImage newest = MetadataImage.EMPTY;
     private int failurePercent;
     private long deletions;
+    private boolean startsCopies;
+    private long fullAtDeletions = -1;
     private @Nullable Violation violation;
 
     SimulatedBucket(RandomGenerator random, Trace trace, PlantedDefect defect) {
@@ -93,6 +95,28 @@ final class SimulatedBucket {
         }
     }
 
+    /** Makes every put fail, until an object of a log is deleted. */
+    void fill() {
+        fullAtDeletions = deletions;
+    }
+
+    /** Returns the keys that begin with a prefix. */
+    List<String> keys(String prefix) {
+        return contents.objects().keySet().stream().filter(it -> it.startsWith(prefix)).toList();
+    }
+
+    /**
+     * Sets whether the processes that start from now on are copies, whose objects may be deleted.
+     */
+    void startCopies(boolean copies) {
+        startsCopies = copies;
+    }
+
+    /** Stops requiring the objects of a broker that will never run again. */
+    void forgetOwner() {
+        newest = MetadataImage.EMPTY;
+    }
+
     long deletions() {
         return deletions;
     }
@@ -105,6 +129,7 @@ final class SimulatedBucket {
     final class Client implements ObjectStore, TierEnvironment.Owner {
         private final TierEnvironment environment;
         private @Nullable TierService service;
+        private boolean failover;
         private boolean closed;
 
         Client(Metadata metadata, LogHost logs, FakeClock clock, Scheduler scheduler)
@@ -113,8 +138,11 @@ final class SimulatedBucket {
             access.store().attach(this, getClass().getClassLoader());
             access.attach(defect.wrap(openTier(access.store(), clock, scheduler)));
             logs.useRemote(access);
-            metadata.onChange(
-                    (_, image, _) -> newest = image.version() >= newest.version() ? image : newest);
+            if (!startsCopies) {
+                metadata.onChange(
+                        (_, image, _) ->
+                                newest = image.version() >= newest.version() ? image : newest);
+            }
             this.environment =
                     new TierEnvironment(
                             access,
@@ -128,20 +156,36 @@ final class SimulatedBucket {
                             this);
         }
 
-        void activate() {
+        void activate(boolean afterFailover) {
+            failover = afterFailover || defect == PlantedDefect.START_WITHOUT_GRACE;
             service = new TierService(environment);
+        }
+
+        TierService service() {
+            return requireNonNull(service);
+        }
+
+        @Override
+        public boolean isFailover() {
+            return failover;
         }
 
         /**
          * Runs cycles until no orphan remains. Retention and compaction may drop further objects
          * during one.
          */
-        void checkNoOrphans(Consumer<CompletionStage<?>> await) {
+        void checkNoOrphans(Consumer<CompletionStage<?>> await, boolean mayLoseUploads) {
             for (int cycles = 0; !isClean(); cycles++) {
                 if (cycles == 10) {
                     throw new Violation("orphans remain in the store");
                 }
-                await.accept(requireNonNull(service).sync(false));
+                // A single node that loses power during an upload may find more in the store than
+                // in its log.
+                boolean ahead = service().newerObjects() != null;
+                if (ahead && !mayLoseUploads) {
+                    throw new Violation("a false alarm: " + service().newerObjects());
+                }
+                await.accept(service().sync(ahead));
             }
         }
 
@@ -164,6 +208,9 @@ final class SimulatedBucket {
         @Override
         public void put(String key, ByteBuffer content) throws IOException {
             request();
+            if (deletions == fullAtDeletions) {
+                throw new IOException("the store is full");
+            }
             trace.note("put", content.remaining(), 0, key);
             if (fails()) {
                 latePuts.put(key, TestBatches.bytes(content));
@@ -260,7 +307,11 @@ final class SimulatedBucket {
         try (Tier tier = openTier(contents, clock, new FakeScheduler(clock))) {
             for (TopicEntry topic : newest.topics().values()) {
                 for (int i = 0; i < topic.partitions().size(); i++) {
-                    tier.log("logs/" + topic.id().uuid() + "/" + i + "/", topic.root(i).manifest())
+                    tier.log(
+                                    "logs/" + topic.id().uuid() + "/" + i + "/",
+                                    topic.root(i).manifest(),
+                                    topic.root(i).start(),
+                                    0)
                             .forEachKey(needed::add);
                 }
             }

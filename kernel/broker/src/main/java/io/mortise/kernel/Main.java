@@ -8,6 +8,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -229,6 +230,11 @@ public final class Main {
             throws IOException, InterruptedException, ConfigException {
         BackupSummary found = builder(directories).restore(backup);
         System.out.println(data(directories) + " is restored: " + said(found));
+        if (found.image().topics().values().stream().anyMatch(TopicEntry::hasRemoteRecords)) {
+            System.out.println(
+                    "Further records are in the object store. Start the broker with that store, and"
+                            + " run 'mortise remote rebuild'.");
+        }
         return 0;
     }
 

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An immutable version of a log in an object store. A change writes new objects, whose names are
- * {@code EPOCH-RANDOM} with 16 hexadecimal digits, and deletes none. Thread-safe; all methods may
- * block.
+ * An immutable version of a log in an object store. A change writes new objects, each with an
+ * {@link ObjectName}, and deletes none. Thread-safe; all methods may block.
  */
 public interface RemoteLog {
     /**
@@ -34,6 +33,14 @@ public interface RemoteLog {
      *     checksum
      */
     ByteBuffer read(long offset, long limit, int maxBytes) throws IOException;
+
+    /**
+     * Like {@link #read}, but the result is empty unless the block is cached and fits into {@code
+     * maxBytes}.
+     */
+    default ByteBuffer readCached(long offset, long limit, int maxBytes) throws IOException {
+        return ByteBuffer.allocate(0);
+    }
 
     /** Returns the first block that ends after an offset and reaches a timestamp, or null. */
     @Nullable LogExtent findBlock(long offset, long timestampMillis) throws IOException;

@@ -326,6 +326,7 @@ class OpenApiTest {
         api.post("/storage/segment/check", "");
         api.post("/remote/sync?takeOver=false", "");
         api.post("/remote/check", "");
+        api.post("/remote/rebuild", "{}");
         api.get("/remote");
         api.post("/backups", "{'file': '" + folder.resolve("backup") + "'}");
     }

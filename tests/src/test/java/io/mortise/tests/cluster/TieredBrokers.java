@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +80,7 @@ final class TieredBrokers {
         return brokers.command(brokers.awaitActive(), command);
     }
 
-    /** Returns the objects that contain a text. No sweep may be running. */
+    /** Returns the objects that contain a text. */
     static List<Path> objectsWith(Path bucket, String text) {
         List<Path> found = new ArrayList<>();
         for (File file : Objects.requireNonNullElse(bucket.toFile().listFiles(), new File[0])) {
@@ -91,6 +92,8 @@ final class TieredBrokers {
                 } else if (!file.isHidden()) {
                     found.addAll(objectsWith(file.toPath(), text));
                 }
+            } catch (NoSuchFileException _) {
+                // A sweep has deleted it.
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

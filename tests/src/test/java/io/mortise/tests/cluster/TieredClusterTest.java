@@ -90,6 +90,32 @@ class TieredClusterTest {
         }
     }
 
+    @Test
+    void onlyAStartOfAllMembersBeginsAGracePeriod() throws Exception {
+        try (var cluster = TieredBrokers.create(folder, bucket).start()) {
+            cluster.awaitVoters(0);
+            cluster.createTopic("t", cold());
+            produceCold(cluster, "t", "value-a");
+            sync(cluster);
+            for (int i = 0; i < 2; i++) {
+                cluster.failOver();
+                produceCold(cluster, "t", "after a failover");
+                assertThat(run(cluster, "remote status")).doesNotContain("grace period");
+            }
+            cluster.runningNodes().forEach(cluster::stop);
+
+            cluster.start();
+            produceCold(cluster, "t", "after the start");
+            run(cluster, "topic delete t");
+            cluster.failOver();
+            Await.until("a sweep", () -> objectsWith(bucket, "after the start").isEmpty());
+            assertThat(run(cluster, "remote status")).contains("grace period");
+            assertThat(objectsWith(bucket, "value-a")).hasSize(1);
+            sync(cluster);
+            assertThat(objectsWith(bucket, "value-a")).isEmpty();
+        }
+    }
+
     /** Returns the size on the active node, which has been filled by a copy. */
     private static long localBytes(EmbeddedCluster cluster) {
         return TieredLog.of(cluster.partition("large")).localBytes();

@@ -243,6 +243,71 @@ class TieredTopicTest {
     }
 
     @Test
+    void aLocalRetentionAboveTheTotalOneGetsAWarning() {
+        String warning = "local.retention.ms=2592000000, but retention.ms=604800000";
+        assertThat(
+                        run(
+                                node,
+                                "topic create t --config remote.storage.enable=true --config"
+                                        + " local.retention.ms=30d"))
+                .contains(warning, "is created");
+        assertThat(run(node, "remote status")).contains(warning);
+        assertThat(run(node, "topic config t --set retention.ms=30d")).doesNotContain("warning");
+        assertThat(run(node, "remote status")).doesNotContain("warning");
+    }
+
+    @Test
+    void tombstonesExpireLocallyUntilTheFirstUpload() throws Exception {
+        node.createTopic(
+                "t",
+                cold(
+                        "local.retention.ms",
+                        "86400000",
+                        "cleanup.policy",
+                        "compact",
+                        "max.compaction.lag.ms",
+                        "1",
+                        "delete.retention.ms",
+                        "1"));
+        try (var producer = node.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("t", "a", null)).get();
+            producer.send(new ProducerRecord<>("t", "b", "cold")).get();
+            Await.until("the end of the tombstone", () -> node.read("t").equals(List.of("1=cold")));
+            run(node, "topic config t --set local.retention.ms=0");
+            awaitCold(node, "t");
+
+            run(node, "topic config t --set local.retention.ms=1d");
+            producer.send(new ProducerRecord<>("t", "b", null)).get();
+            for (int pass = 0; pass < 2; pass++) {
+                producer.send(new ProducerRecord<>("t", "c", "old")).get();
+                producer.send(new ProducerRecord<>("t", "c", "new")).get();
+                Await.until("a compaction", () -> !node.read("t").toString().contains("=old"));
+            }
+        }
+        assertThat(node.read("t")).containsExactly("1=cold", "2=null", "6=new");
+    }
+
+    @Test
+    void localRetentionCountsAFutureTimestampFromItsUpload() throws Exception {
+        node.createTopic(
+                "t", cold("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)));
+        try (var producer = node.producer(Map.of())) {
+            producer.send(
+                            new ProducerRecord<>(
+                                    "t",
+                                    0,
+                                    System.currentTimeMillis() + TimeUnit.DAYS.toMillis(365),
+                                    "a",
+                                    "future"))
+                    .get();
+        }
+        node.produce("t", List.of("x".repeat(600_000), "y".repeat(600_000)));
+        sync(node);
+        awaitCold(node, "t");
+        assertThat(node.read("t")).hasSize(3);
+    }
+
+    @Test
     @Tag("deep")
     void aSlowConsumerOfALocalPartitionGetsItsColdOneToo() throws Exception {
         node.createTopic("t", cold());

@@ -146,7 +146,7 @@ class BackupAgainTest {
         var about = new BackupOrigin(1, 7, "a-cluster", "test");
         var plugins = new VolatileFileLayer(3);
         var source = new BackupSource(about, metadata, topics, logs.logs(), plugins, scheduler);
-        BackupRun.Result made = BackupRun.create(source, moving, "b");
+        BackupRun.Result made = BackupRun.create(source, moving, "b", BackupRun.Scope.ALL);
         assertThat(moving.done).isTrue();
         assertThat(made.logs()).isEqualTo(1);
         assertThat(made.batches()).isEqualTo(BATCHES - 6);

@@ -48,7 +48,7 @@ enum Scope {
                     POST /plugins/{id}/start; POST /plugins/{id}/stop; GET /doctor; POST /login-links
                     GET /audit; GET /cluster; DELETE /cluster/members/{id}; GET,PUT,PATCH,DELETE /tenants/{name}
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
-                    GET /remote; POST /remote/sync; POST /remote/check
+                    GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild
                     """,
                     "GET /connectors; GET /connector-plugins; GET /plugins");
 

@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** {@code /backups}: creates full backups, one at a time. */
+/** {@code /backups}: creates backup files, one at a time. */
 public final class BackupRoutes {
     private final Source source;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -42,12 +42,14 @@ public final class BackupRoutes {
     }
 
     private Object create(AdminCall call) throws IOException {
-        Path file = file(call.body("file").text("file"));
+        AdminCall.Body body = call.body("file", "localOnly");
+        Path file = file(body.text("file"));
+        var scope = body.flag("localOnly") ? BackupRun.Scope.LOCAL : BackupRun.Scope.ALL;
         if (!running.compareAndSet(false, true)) {
             throw new RefusedException(Reason.BUSY, "another backup is in progress");
         }
         try {
-            return create(file);
+            return create(file, scope);
         } finally {
             running.set(false);
         }
@@ -66,13 +68,13 @@ public final class BackupRoutes {
                 "'file' must be an absolute path on the broker's machine, not '" + text + "'");
     }
 
-    private Object create(Path file) throws IOException {
+    private Object create(Path file, BackupRun.Scope scope) throws IOException {
         BackupSource now = source.now();
         String name = String.valueOf(file.getFileName());
         Path folder = file.resolveSibling("");
         BackupRun.Result made;
         try {
-            made = BackupRun.create(now, DiskFileLayer.ownerOnly(folder), name);
+            made = BackupRun.create(now, DiskFileLayer.ownerOnly(folder), name, scope);
         } catch (NotDirectoryException absent) {
             throw AdminCall.invalid("'file': there is no directory " + folder);
         }

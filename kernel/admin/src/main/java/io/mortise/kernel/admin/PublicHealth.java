@@ -42,6 +42,7 @@ final class PublicHealth {
             case "connector-unassigned" -> summary("the plugin of a connector is not running");
             case "remote-unavailable" -> summary("the object store cannot be used");
             case "remote-fenced" -> summary("the object store does not belong to this broker");
+            case "remote-ahead" -> summary("the object store is newer than this broker's data");
             case "remote-behind" -> summary("the object store is not up to date");
             case "no-leader" -> summary("no node of the cluster is active");
             case "member-down" -> summary("a node of the cluster is down");

@@ -3,9 +3,12 @@
 
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.remote.Rebuild;
 import io.mortise.kernel.remote.TierService;
+import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** {@code /remote}: the state, the synchronization and the check of the object store. */
+/**
+ * {@code /remote}: the state, the synchronization, the check and the repair of the object store.
+ */
 public final class RemoteRoutes {
     private RemoteRoutes() {}
 
@@ -23,7 +28,10 @@ public final class RemoteRoutes {
      * @param service null if the broker has no object store
      */
     public static void add(
-            AdminRouter router, @Nullable TierService service, Supplier<Object> status) {
+            AdminRouter router,
+            BrokerTopics topics,
+            @Nullable TierService service,
+            Supplier<Object> status) {
         router.route(
                 "GET",
                 "/remote",
@@ -38,15 +46,40 @@ public final class RemoteRoutes {
                 Right.toBroker(Operation.ALTER),
                 call -> {
                     boolean takeOver = call.query("takeOver").flag("takeOver");
-                    return Map.of(
-                            "deletedObjects",
-                            require(service).sync(takeOver).toCompletableFuture().join());
+                    long deleted = require(service).sync(takeOver).toCompletableFuture().join();
+                    String warning = require(service).newerObjects();
+                    return warning == null
+                            ? Map.of("deletedObjects", deleted)
+                            : Map.of("deletedObjects", deleted, "warning", warning);
                 });
         router.route(
                 "POST",
                 "/remote/check",
                 Right.toBroker(Operation.ALTER),
                 _ -> require(service).check());
+        router.route(
+                "POST",
+                "/remote/rebuild",
+                Right.toBroker(Operation.ALTER),
+                call ->
+                        require(service)
+                                .rebuild(rebuildRequest(topics, call))
+                                .toCompletableFuture()
+                                .join());
+    }
+
+    private static Rebuild.Request rebuildRequest(BrokerTopics topics, AdminCall call) {
+        AdminCall.Body body = call.optionalBody("topic", "apply", "takeOver", "force");
+        String name = body.optional("topic");
+        Topic topic = name == null ? null : topics.find(call.tenant(), name);
+        if (name != null && topic == null) {
+            throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
+        }
+        return new Rebuild.Request(
+                topic == null ? null : topic.id(),
+                body.flag("apply"),
+                body.flag("takeOver"),
+                body.flag("force"));
     }
 
     private static TierService require(@Nullable TierService service) {

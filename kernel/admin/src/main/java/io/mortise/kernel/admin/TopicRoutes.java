@@ -219,6 +219,10 @@ public final class TopicRoutes {
     private Map<String, Object> details(AdminCall call, BrokerTopic topic) {
         Map<String, Object> details = row(call, topic);
         if (showsConfigs(call, topic)) {
+            String warning = topic.retentionWarning();
+            if (warning != null) {
+                details.put("warning", warning);
+            }
             Map<String, String> inForce = new LinkedHashMap<>();
             for (ConfigKey key : topics.configKeys()) {
                 inForce.put(key.name(), topic.config(key.name()));

@@ -58,13 +58,26 @@ public final class BackupRun {
 
     private final BackupSource source;
     private final FileLayer target;
-    private final boolean forStore;
+    private final Scope scope;
     private final List<MetadataRecord.RemoteRootPut> roots = new ArrayList<>();
     private final Set<TopicId> kept = new HashSet<>();
     private final Set<String> leftOut = new TreeSet<>();
     private int logs;
     private long batches;
     private long batchBytes;
+
+    /** Which records of clients' topics a backup contains. */
+    public enum Scope {
+        /** All, also those in the object store. */
+        ALL,
+        /** Those that are not in the object store, and the roots that name the others. */
+        LOCAL,
+        /**
+         * Like {@link #LOCAL}, but only of topics that upload. The other logs keep their end
+         * offsets.
+         */
+        FOR_STORE
+    }
 
     /**
      * The result of a backup.
@@ -77,8 +90,8 @@ public final class BackupRun {
     /** A log, its root, and the offset up to which it is copied, which is taken after the root. */
     private record Cut(BrokerTopic topic, int partition, RemoteRoot root, long end) {}
 
-    private BackupRun(BackupSource source, FileLayer target, boolean forStore) {
-        this.forStore = forStore;
+    private BackupRun(BackupSource source, FileLayer target, Scope scope) {
+        this.scope = scope;
         this.source = source;
         this.target = target;
     }
@@ -89,16 +102,8 @@ public final class BackupRun {
      *
      * @throws RefusedException if the backup fails; no file is left behind
      */
-    public static Result create(BackupSource source, FileLayer target, String name) {
-        return new BackupRun(source, target, false).create(name);
-    }
-
-    /**
-     * Like {@link #create}, for the object store. Of a tiered log, it has the root and the records
-     * that are not uploaded. Of the other logs of clients, it has only the end offset.
-     */
-    static Result createForStore(BackupSource source, FileLayer target, String name) {
-        return new BackupRun(source, target, true).create(name);
+    public static Result create(BackupSource source, FileLayer target, String name, Scope scope) {
+        return new BackupRun(source, target, scope).create(name);
     }
 
     private Result create(String name) {
@@ -238,11 +243,16 @@ public final class BackupRun {
                 end = partition.led().highWatermark();
             }
             long logStart = Math.min(partition.led().logStartOffset(), end);
-            boolean whole = !forStore || cut.topic().internal();
             boolean tiered =
                     root.hasRecords() || cut.topic().config("remote.storage.enable").equals("true");
+            boolean whole =
+                    scope == Scope.ALL
+                            || cut.topic().internal()
+                            || (scope == Scope.LOCAL && !tiered);
+            boolean omitted =
+                    !whole && scope == Scope.FOR_STORE && !cut.topic().tierSettings().uploads();
             long start = whole ? logStart : tiered ? Math.max(logStart, root.end()) : end;
-            if (copied(out, partition, start, end)) {
+            if (copied(out, partition, start, end, omitted)) {
                 if (!whole && tiered) {
                     roots.add(
                             MetadataRecord.RemoteRootPut.of(
@@ -264,8 +274,12 @@ public final class BackupRun {
                         + " moves faster than it can be copied");
     }
 
-    /** Copies a log. Returns false if its start offset overtook the read position. */
-    private boolean copied(BackupWriter out, RetryingPartition from, long start, long end)
+    /**
+     * Copies a log, or only its range of offsets if the records are omitted. Returns false if its
+     * start offset overtook the read position.
+     */
+    private boolean copied(
+            BackupWriter out, RetryingPartition from, long start, long end, boolean omitted)
             throws IOException {
         Partition partition = from.led();
 
@@ -284,13 +298,15 @@ public final class BackupRun {
         var crc = new CRC32C();
         long bytes = 0;
         long count = 0;
-        long next = start;
+        long next = omitted ? end : start;
         while (next < end) {
             RetryingPartition.Read read = from.read(next, end, CHUNK_BYTES);
             if (read == null) {
                 return false;
             }
-            if (forStore && out.position() > CHUNK_BYTES && target.usableBytes() < SPARE_BYTES) {
+            if (scope == Scope.FOR_STORE
+                    && out.position() > CHUNK_BYTES
+                    && target.usableBytes() < SPARE_BYTES) {
                 throw new IOException("the disk is nearly full");
             }
             if (read.bytes().hasRemaining()) {

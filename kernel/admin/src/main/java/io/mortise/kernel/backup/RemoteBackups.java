@@ -12,10 +12,7 @@ import io.mortise.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.List;
 
 /**
  * The backups in an object store. Each is a backup file in parts, followed by an object with its
@@ -25,7 +22,6 @@ import java.util.List;
  */
 public record RemoteBackups(ObjectStore store, FileLayer scratch) {
     private static final int PART_BYTES = 8 << 20;
-    private static final String COMPLETE = "/complete-";
 
     /** Writes, verifies and uploads a backup. */
     public void upload(BackupSource source, long epoch, long token) throws IOException {
@@ -33,8 +29,8 @@ public record RemoteBackups(ObjectStore store, FileLayer scratch) {
             scratch.delete(abandoned);
         }
         String name = HexFormat.of().toHexDigits(token);
-        String completion = StoreKeys.BACKUPS + epoch + COMPLETE + name;
-        long size = BackupRun.createForStore(source, scratch, name).bytes();
+        String completion = StoreKeys.ofBackupCompletion(epoch, token);
+        long size = BackupRun.create(source, scratch, name, BackupRun.Scope.FOR_STORE).bytes();
         try (StorageFile file = scratch.open(name, OpenMode.READ)) {
             BackupScan.verify(scratch, name);
             ByteBuffer part = ByteBuffer.allocate(Math.clamp(size, 1, PART_BYTES));
@@ -48,26 +44,17 @@ public record RemoteBackups(ObjectStore store, FileLayer scratch) {
     }
 
     private static String partKey(String completion, long position) {
-        return completion.replace(COMPLETE, "/part-") + "-" + position / PART_BYTES;
+        return StoreKeys.ofBackupPart(completion, position / PART_BYTES);
     }
 
     /** Returns the key that identifies the newest complete backup. */
     public String newest() throws IOException {
-        List<String> complete = new ArrayList<>();
-        store.list(
-                StoreKeys.BACKUPS,
-                key -> {
-                    if (key.contains(COMPLETE) && StoreKeys.epoch(key) != StoreKeys.FOREIGN) {
-                        complete.add(key);
-                    }
-                });
-        return complete.stream()
-                .max(Comparator.comparingLong(StoreKeys::epoch))
-                .orElseThrow(
-                        () ->
-                                new BackupException(
-                                        "the object store has no complete backup; check its bucket"
-                                                + " and prefix"));
+        String completion = StoreKeys.newestBackup(store);
+        if (completion == null) {
+            throw new BackupException(
+                    "the object store has no complete backup; check its bucket and prefix");
+        }
+        return completion;
     }
 
     /** Downloads a backup to a file, and validates it. */

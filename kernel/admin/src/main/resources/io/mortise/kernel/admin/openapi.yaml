@@ -2370,7 +2370,9 @@ paths:
             schema:
               type: object
               required: [file]
-              properties: {file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}}
+              properties:
+                file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}
+                localOnly: {type: boolean, description: Omits the records that are in the object store}
               additionalProperties: false
       responses:
         '200':
@@ -2411,6 +2413,7 @@ paths:
                   remoteBytes: {type: integer, format: int64}
                   uploadLagBytes: {type: integer, format: int64}
                   lastBackupTimestamp: {type: [integer, 'null'], format: int64}
+                  graceEndTimestamp: {type: [integer, 'null'], format: int64, description: The time until which objects from before the last start or take-over are kept}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/sync:
@@ -2431,6 +2434,7 @@ paths:
                 required: [deletedObjects]
                 properties:
                   deletedObjects: {type: integer, format: int64}
+                  warning: {type: string, description: Present while the alarm `remote-ahead` keeps older objects}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/check:
@@ -2451,6 +2455,56 @@ paths:
                   objects: {type: integer, format: int64}
                   orphans: {type: integer, format: int64}
                   problems: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /remote/rebuild:
+    post:
+      operationId: rebuildRemote
+      tags: [broker]
+      summary: Plan or apply a rebuild of lost indexes from the data objects
+      description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topic: {type: string, description: 'If omitted, the topics of all tenants'}
+                apply: {type: boolean, description: 'If omitted, nothing is changed'}
+                takeOver: {type: boolean, description: Ends this broker's fencing and fences the other one}
+                force: {type: boolean, description: Also applies plans that are not complete}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [applied, fenced, partitions]
+                properties:
+                  applied: {type: boolean}
+                  fenced: {type: boolean, description: Whether the broker was fenced before the request}
+                  partitions:
+                    type: array
+                    items:
+                      type: object
+                      required: [tenant, topic, partition, fault, previousBytes, bytes, complete, missingOffsets, gaps]
+                      properties:
+                        tenant: {type: string}
+                        topic: {type: string}
+                        partition: {type: integer}
+                        fault: {type: string}
+                        previousBytes: {type: integer, format: int64}
+                        bytes: {type: integer, format: int64}
+                        complete: {type: boolean, description: True if no record is lost and no deleted one returns}
+                        missingOffsets: {type: integer, format: int64}
+                        gaps:
+                          type: array
+                          description: The first 20 ranges of missing offsets. `to` is exclusive
+                          items: {type: object, required: [from, to], properties: {from: {type: integer, format: int64}, to: {type: integer, format: int64}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /openapi.json:
@@ -2597,6 +2651,7 @@ components:
           required: [partitionDetails, names, hiddenByTransactions]
           properties:
             configsInForce: {$ref: '#/components/schemas/Texts'}
+            warning: {type: string, description: Present if the local retention exceeds the total one}
             configsReadable: {$ref: '#/components/schemas/Texts', description: 'The effective durations and sizes in human-readable form, such as `7 d`, `about 1 MiB` or `unlimited`'}
             hiddenByTransactions: {type: integer, format: int64, description: The number of offsets that readers of committed records cannot see yet}
             partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}

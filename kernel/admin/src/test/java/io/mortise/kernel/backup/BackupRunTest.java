@@ -85,7 +85,7 @@ final class BackupRunTest {
 
     @Test
     void holdsInstalledPlugins() throws Exception {
-        BackupRun.Result made = BackupRun.create(source(), target, "b");
+        BackupRun.Result made = BackupRun.create(source(), target, "b", BackupRun.Scope.ALL);
         BackupSummary found = BackupScan.verify(target, "b");
         assertThat(found.files()).containsExactly("echo-1.jar", "echo-1.jar.sig");
         assertThat(found.about()).isEqualTo(source().about());
@@ -95,12 +95,12 @@ final class BackupRunTest {
     @Test
     void aFullDiskIsToldAndLeavesNothing() throws Exception {
         var full = new FullDisk(target, 2 << 20);
-        assertThatThrownBy(() -> BackupRun.create(source(), full, "b"))
+        assertThatThrownBy(() -> BackupRun.create(source(), full, "b", BackupRun.Scope.ALL))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("the backup b cannot be written: No space left on device")
                 .hasMessageContaining("bytes are free");
         assertThat(target.list("")).isEmpty();
-        BackupRun.create(source(), target, "b");
+        BackupRun.create(source(), target, "b", BackupRun.Scope.ALL);
         assertThat(target.list("")).containsExactly("b");
     }
 
@@ -108,7 +108,7 @@ final class BackupRunTest {
     void everyFlippedBitIsFound() throws Exception {
         plugins.delete("echo-1.jar");
         plugins.delete("echo-1.jar.sig");
-        BackupRun.create(source(), target, "b");
+        BackupRun.create(source(), target, "b", BackupRun.Scope.ALL);
         byte[] good = bytes("b");
         for (int at = 0; at < good.length * 8; at++) {
             byte[] bad = good.clone();

@@ -28,15 +28,18 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Starts the tasks and routes of the object store on the active node, and supplies their backups.
  */
 final class ActiveTier implements TierEnvironment.Owner {
     private static final int MAX_UPLOAD_BYTES = 32 << 20;
+    private static final int MAX_TOPIC_WARNINGS = 20;
 
     private final NodeServices node;
     private final RemoteStorageConfig config;
@@ -53,7 +56,7 @@ final class ActiveTier implements TierEnvironment.Owner {
 
     Registration start(AdminRouter router) {
         if (!node.remote().isInUse()) {
-            RemoteRoutes.add(router, null, Map::of);
+            RemoteRoutes.add(router, node.topics(), null, Map::of);
             return () -> {};
         }
         PluginEnvironment environment = node.environment();
@@ -83,7 +86,7 @@ final class ActiveTier implements TierEnvironment.Owner {
                 "mortise_remote_upload_lag_bytes",
                 "Size of the records of tiered topics that are not uploaded",
                 this::uploadLagBytes);
-        RemoteRoutes.add(router, service, this::status);
+        RemoteRoutes.add(router, node.topics(), service, () -> status(service));
         return service::close;
     }
 
@@ -91,22 +94,34 @@ final class ActiveTier implements TierEnvironment.Owner {
         return node.logs().tieredLogs().stream().mapToLong(TieredLog::uploadLagBytes).sum();
     }
 
-    private Object status() {
+    private Object status(TierService service) {
         StoreMonitor.Condition condition = node.remote().monitor().condition();
         Map<String, @Nullable Object> status = new LinkedHashMap<>();
         status.put("store", config.store());
         status.put("state", condition.state());
         status.put("reason", condition.reason());
-        status.put("warnings", condition.warnings());
+        var ofTopics =
+                node.topics().all().stream()
+                        .map(BrokerTopic::retentionWarning)
+                        .filter(Objects::nonNull)
+                        .sorted()
+                        .limit(MAX_TOPIC_WARNINGS);
+        status.put("warnings", Stream.concat(condition.warnings().stream(), ofTopics).toList());
         status.put("remoteBytes", node.remote().access().storedBytes());
         status.put("uploadLagBytes", uploadLagBytes());
         status.put("lastBackupTimestamp", lastBackupMillis);
+        status.put("graceEndTimestamp", service.graceEndMillis());
         return status;
     }
 
     @Override
     public boolean isRecovered() {
         return node.readiness().areSessionsReplayed();
+    }
+
+    @Override
+    public boolean isFailover() {
+        return node.remote().isClaimedSinceStart(node.cluster());
     }
 
     @Override

@@ -74,6 +74,7 @@ final class Alarms implements AutoCloseable {
         CLOCK_SKEW,
         REMOTE_UNAVAILABLE,
         REMOTE_FENCED,
+        REMOTE_AHEAD,
         REMOTE_BEHIND;
 
         String label() {
@@ -152,6 +153,7 @@ final class Alarms implements AutoCloseable {
                     case CONNECTOR_UNASSIGNED -> unassignedConnectors();
                     case REMOTE_UNAVAILABLE -> Stream.ofNullable(store.unavailable());
                     case REMOTE_FENCED -> Stream.ofNullable(store.fenced());
+                    case REMOTE_AHEAD -> Stream.ofNullable(store.ahead());
                     case REMOTE_BEHIND -> Stream.ofNullable(store.behind());
                     case NO_LEADER,
                             MEMBER_DOWN,

@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.remote.Claims;
+import io.mortise.kernel.remote.MonitoredStore;
 import io.mortise.kernel.remote.StoreAudit;
 import io.mortise.kernel.remote.StoreUnavailableException;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -19,7 +20,6 @@ import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.objects.ObjectStore;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -74,7 +74,7 @@ final class RemoteRestore {
             if (plugins.offered().contains("storage-" + name)) {
                 plugins.install(plugins.receiveOffered("storage-" + name));
             }
-            ObjectStore store = remote.access().store();
+            MonitoredStore store = remote.access().store();
             var backups = new RemoteBackups(store, DiskFileLayer.ownerOnly(scratch.root()));
             String newest = backups.newest();
             BackupSummary summary = backups.download(newest, FILE);

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.partition.LogHost;
@@ -87,6 +89,15 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
 
     StoreMonitor monitor() {
         return monitor;
+    }
+
+    /** See {@link StoreMonitor#isClaimedSinceStart}. */
+    boolean isClaimedSinceStart(@Nullable ClusterNode cluster) {
+        return cluster != null
+                && monitor.isClaimedSinceStart(
+                        cluster.peers().stream()
+                                .map(PeerStatus::report)
+                                .anyMatch(it -> it != null && it.inventory().remoteClaimed()));
     }
 
     private String absence() {

@@ -93,7 +93,8 @@ final class SharedSettings implements AutoCloseable {
                 libraries,
                 List.copyOf(plugins.values()),
                 followedVersion,
-                node.remote().monitor().seenEpoch());
+                node.remote().monitor().seenEpoch(),
+                node.remote().isClaimedSinceStart(node.cluster()));
     }
 
     private static NodeInventory.Plugin plugin(

@@ -495,7 +495,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
         @Override
         public void leadershipWon() {
-            tier.local().leadershipWon();
+            tier.leadershipWon();
             leadership.won(PartitionLog.this);
         }
 

@@ -44,6 +44,7 @@ public final class TieredLog {
     private final LogCompaction compaction;
     private final LocalRetention local;
     private final PartitionContext context;
+    private volatile long endAtLeadership = -1;
 
     TieredLog(
             LogStateMachine log,
@@ -61,6 +62,32 @@ public final class TieredLog {
     /** Returns the view of a partition of a {@link LogHost}. */
     public static TieredLog of(Partition partition) {
         return ((PartitionLog) partition).tier();
+    }
+
+    void leadershipWon() {
+        endAtLeadership = log.logEndOffset();
+        local.leadershipWon();
+    }
+
+    /** Returns the end offset at which this node has begun to lead the log, or -1 if it has not. */
+    public long endAtLeadership() {
+        return endAtLeadership;
+    }
+
+    /** Returns the leader epoch in which an offset was written, or -1 if that is unknown. */
+    public int leaderEpochAt(long offset) {
+        return log.knownEpochAt(offset);
+    }
+
+    /** Returns true if compaction may have replaced objects of this log. */
+    public boolean isCompactedInStore() {
+        RemoteRoot root = info().remoteRoot();
+        return info().settings().compact() != null || root.compaction().end() > root.start();
+    }
+
+    /** Returns true if a local record has a timestamp after a time. */
+    public boolean hasTimestampAfter(long millis) {
+        return extents().stream().anyMatch(it -> it.maxTimestampMillis() > millis);
     }
 
     public PartitionInfo info() {
@@ -101,6 +128,11 @@ public final class TieredLog {
         return info().tierSettings().uploads()
                 && log.storage() instanceof GenerationChain chain
                 && chain.links().stream().noneMatch(it -> Generations.isNonPersistent(it.engine()));
+    }
+
+    /** See {@link LogCompaction#restartCatchUp}. */
+    public void restartCatchUp() {
+        compaction.restartCatchUp();
     }
 
     /** See {@link LogCompaction#catchUp}. May block. */

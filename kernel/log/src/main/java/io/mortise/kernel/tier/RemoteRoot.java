@@ -30,6 +30,20 @@ public record RemoteRoot(
         return new RemoteRoot(start, start, start, Manifest.NONE, CompactionPoint.none(start));
     }
 
+    /** Returns an empty root that {@linkplain #isLocalOnly allows no upload}. */
+    public static RemoteRoot localOnlyAt(long start) {
+        return emptyAt(start).withCompaction(new CompactionPoint(start, start, 0, 0));
+    }
+
+    /**
+     * Returns true if the store has no records, and gets none before another root is committed, so
+     * that replicas may remove tombstones. The mark is a horizon of 0, which a leader of release
+     * 0.7.0 also resets before it uploads.
+     */
+    public boolean isLocalOnly() {
+        return !hasRecords() && !manifest.hasObjects() && compaction.lastHorizonMillis() == 0;
+    }
+
     /** Returns true if the store has offsets that have not been deleted. */
     public boolean hasRecords() {
         return start < end;

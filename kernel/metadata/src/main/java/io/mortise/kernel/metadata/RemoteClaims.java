@@ -33,17 +33,23 @@ public record RemoteClaims(
     }
 
     public static RemoteClaims of(MetadataImage image) {
-        String text = image.definitions().find(new DefinitionKey(OWNER, NAME));
+        return read(image, NAME, RemoteClaims.class, new RemoteClaims(List.of(), false, 0, 0));
+    }
+
+    static <T> T read(MetadataImage image, String name, Class<T> type, T absent) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, name));
         try {
-            return text == null
-                    ? new RemoteClaims(List.of(), false, 0, 0)
-                    : JSON.readValue(text, RemoteClaims.class);
+            return text == null ? absent : JSON.readValue(text, type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     public MetadataRecord toRecord() {
-        return new DefinitionPut(OWNER, NAME, JSON.valueToTree(this).toString());
+        return write(NAME, this);
+    }
+
+    static MetadataRecord write(String name, Object value) {
+        return new DefinitionPut(OWNER, name, JSON.valueToTree(value).toString());
     }
 }

@@ -164,6 +164,11 @@ public final class BrokerTopic implements GenerationalTopic {
         return entry.root(partition);
     }
 
+    /** Returns a warning if the local retention exceeds the total one, and otherwise null. */
+    public @Nullable String retentionWarning() {
+        return internal() ? null : configs.retentionWarning(name());
+    }
+
     /** Returns the parsed effective configs. */
     public TopicSettings settings() {
         return settings;

@@ -111,6 +111,36 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
                         TopicConfigKey.LOCAL_RETENTION_BYTES, TopicConfigKey.RETENTION_BYTES));
     }
 
+    /**
+     * Explains a local retention that is longer than the topic's, which Kafka refuses, or returns
+     * null.
+     */
+    @Nullable String retentionWarning(String topic) {
+        if (!tierSettings().uploads()
+                || !inForce(TopicConfigKey.CLEANUP_POLICY).contains("delete")) {
+            return null;
+        }
+        String ofTime =
+                retentionWarning(
+                        topic, TopicConfigKey.LOCAL_RETENTION_MS, TopicConfigKey.RETENTION_MS);
+        return ofTime != null
+                ? ofTime
+                : retentionWarning(
+                        topic,
+                        TopicConfigKey.LOCAL_RETENTION_BYTES,
+                        TopicConfigKey.RETENTION_BYTES);
+    }
+
+    private @Nullable String retentionWarning(
+            String topic, TopicConfigKey local, TopicConfigKey total) {
+        long localLimit = localRetention(local, total);
+        long totalLimit = Long.parseLong(inForce(total));
+        return totalLimit < 0 || (localLimit >= 0 && localLimit <= totalLimit)
+                ? null
+                : "topic '%s' has %s=%d, but %s=%d deletes its records earlier, locally and in the object store"
+                        .formatted(topic, local.key, localLimit, total.key, totalLimit);
+    }
+
     private long localRetention(TopicConfigKey local, TopicConfigKey total) {
         return Long.parseLong(inForce(inForce(local).equals(local.defaultValue) ? total : local));
     }

@@ -7,10 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.RemoteClaims;
+import io.mortise.kernel.metadata.RemoteGrace;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.objects.ObjectStore;
+import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Claims the store for an active node, and notices when another broker has done so. The methods
@@ -35,8 +39,8 @@ public final class Claims {
     private static final long TAKE_OVER_MARGIN = 1_000;
 
     /**
-     * A claim, and the metadata at its commit. No later root names an older object that those roots
-     * lack.
+     * A claim, and the metadata at or after its commit. No later root names an older object that
+     * those roots lack.
      */
     record Claim(String key, MetadataImage image) {
         long epoch() {
@@ -47,23 +51,72 @@ public final class Claims {
     private final RemoteAccess access;
     private final Tasks tasks;
     private final RandomGenerator random;
+    private final Clock clock;
 
     /** The last claim that was committed, which a retry puts again unless it is {@link #held}. */
     private volatile @Nullable Claim unconfirmed;
+
+    /** The claim with which this node has last begun a {@link RemoteGrace}. */
+    private volatile @Nullable Claim graceClaim;
+
+    /** True if the next claim begins one. */
+    private volatile boolean graceDue;
+
+    /** The attachment through which {@link #held} was put. */
+    private volatile MonitoredStore.@Nullable Attachment heldIn;
 
     private volatile @Nullable Claim held;
     private volatile @Nullable String fencing;
     private volatile long firstEpoch = Long.MAX_VALUE;
 
-    Claims(RemoteAccess access, Tasks tasks, RandomGenerator random) {
-        this.access = access;
-        this.tasks = tasks;
-        this.random = random;
+    Claims(TierEnvironment environment) {
+        this.access = environment.access();
+        this.tasks = environment.tasks();
+        this.random = environment.random();
+        this.clock = environment.clock();
+        this.graceDue = !environment.owner().isFailover();
     }
 
     /** Returns the claim under which this node may upload, or null. */
     @Nullable Claim held() {
-        return held;
+        Claim claim = held;
+        return Objects.equals(heldIn, access.store().attachment()) ? claim : null;
+    }
+
+    Claim requireHeld() throws IOException {
+        Claim claim = held();
+        if (claim == null) {
+            throw new IOException("the store is not claimed");
+        }
+        return claim;
+    }
+
+    /** Returns true if objects that were written under a claim may be committed to an image. */
+    boolean isCurrent(Claim claim, MetadataImage image) {
+        return held() != null && RemoteClaims.of(image).keys().getLast().equals(claim.key);
+    }
+
+    /** Returns true until a start has committed its grace period. */
+    boolean isGraceDue() {
+        return graceDue;
+    }
+
+    @Nullable Claim graceClaim() {
+        return graceClaim;
+    }
+
+    /**
+     * Returns this node's last committed claim, which the store may lack, with the current
+     * metadata.
+     */
+    Claim latest() throws IOException {
+        Claim pending = unconfirmed;
+        String key = (pending == null ? requireHeld() : pending).key;
+        MetadataImage image = access.metadata().image();
+        if (!RemoteClaims.of(image).keys().getLast().equals(key)) {
+            throw new IOException("another node has claimed the store");
+        }
+        return new Claim(key, image);
     }
 
     /** Returns why this broker must not change the store, or null. */
@@ -95,8 +148,12 @@ public final class Claims {
         return keys.isEmpty() ? 0 : StoreKeys.epoch(keys.getLast());
     }
 
-    /** Requires that a new listing ends with a claim of this broker, and returns its epoch. */
+    /**
+     * Requires that a new listing ends with a claim of this broker, which makes the store writable.
+     * Returns that claim's epoch.
+     */
     long verify() throws IOException {
+        MonitoredStore.Attachment attachment = access.store().attachment();
         List<String> newest = newest(access.store());
         if (!RemoteClaims.of(access.metadata().image()).keys().containsAll(newest)) {
             throw fence(
@@ -111,11 +168,20 @@ public final class Claims {
         if (newest.isEmpty() && (hasObjects(StoreKeys.BACKUPS) || hasObjects(StoreKeys.LOGS))) {
             throw fence("the store has the objects of another broker");
         }
+        setWritable(attachment, true);
         return epochOf(newest);
+    }
+
+    private static void setWritable(
+            MonitoredStore.@Nullable Attachment attachment, boolean writable) {
+        if (attachment != null) {
+            attachment.setWritable(writable);
+        }
     }
 
     private RefusedException fence(String reason) {
         held = null;
+        setWritable(access.store().attachment(), false);
         String message =
                 reason
                         + ". This broker uploads and deletes nothing. Correct the store's settings,"
@@ -124,7 +190,7 @@ public final class Claims {
         return new RefusedException(Reason.IN_USE, message);
     }
 
-    private boolean hasObjects(String prefix) throws IOException {
+    boolean hasObjects(String prefix) throws IOException {
         var found = new AtomicBoolean();
         access.store()
                 .list(
@@ -138,7 +204,7 @@ public final class Claims {
     /** Claims the next epoch. No upload may be in progress. */
     CompletionStage<?> claim() throws IOException {
         long listed = verify();
-        if (unconfirmed != null) {
+        if (unconfirmed != null && !graceDue) {
             return confirm();
         }
         return commit(
@@ -154,8 +220,15 @@ public final class Claims {
                 });
     }
 
+    /** Like {@link #claim}, but begins a grace period. */
+    CompletionStage<?> claimWithGrace() throws IOException {
+        graceDue = true;
+        return claim();
+    }
+
     /** Claims the store from another broker, if it has every object that this one needs. */
-    CompletionStage<?> takeOver(long nowMillis) throws IOException {
+    CompletionStage<?> takeOver() throws IOException {
+        MonitoredStore.Attachment attachment = access.store().attachment();
         boolean neverClaimed = RemoteClaims.of(access.metadata().image()).keys().isEmpty();
         if (access.storedBytes() == 0
                 && (hasObjects(StoreKeys.LOGS)
@@ -171,10 +244,36 @@ public final class Claims {
         if (!missing.isEmpty()) {
             throw new RefusedException(
                     Reason.UNKNOWN_RESOURCE,
-                    missing.getFirst() + ". Restore with 'mortise backup restore --remote'");
+                    missing.getFirst()
+                            + ". Restore with 'mortise backup restore --remote', or see what"
+                            + " 'mortise remote rebuild' can recover");
         }
-        long listed = epochOf(newest(access.store()));
-        return commit(now -> after(Math.max(listed, epochOf(now.keys())), random, nowMillis));
+        return takeOverUnchecked(attachment);
+    }
+
+    /** Claims a store that the caller has examined through an attachment. */
+    CompletionStage<?> takeOverUnchecked(MonitoredStore.@Nullable Attachment examined)
+            throws IOException {
+        List<String> listed = newest(access.store());
+        if (!Objects.equals(examined, access.store().attachment())) {
+            throw new RefusedException(
+                    Reason.BUSY, "the store's plugin has been restarted. Try again");
+        }
+        setWritable(examined, true);
+        graceDue = true;
+        return commit(
+                now -> {
+                    RemoteClaims next =
+                            after(
+                                    Math.max(epochOf(listed), epochOf(now.keys())),
+                                    random,
+                                    clock.wallMillis());
+                    // With the listed keys, the put can be retried.
+                    List<String> keys =
+                            Stream.concat(listed.stream(), next.keys().stream()).toList();
+                    return new RemoteClaims(
+                            keys, false, next.takeOverEpoch(), next.takeOverMillis());
+                });
     }
 
     private static RemoteClaims after(long epoch, RandomGenerator random, long nowMillis) {
@@ -187,8 +286,9 @@ public final class Claims {
      * Fences the owner of a store, and returns the claims of the broker that is restored from it.
      */
     public static RemoteClaims claimForRestore(
-            ObjectStore store, RandomGenerator random, long nowMillis) throws IOException {
+            MonitoredStore store, RandomGenerator random, long nowMillis) throws IOException {
         RemoteClaims claims = after(epochOf(newest(store)), random, nowMillis);
+        setWritable(store.attachment(), true);
         put(store, claims.keys().getLast());
         return claims;
     }
@@ -201,19 +301,32 @@ public final class Claims {
                         image -> {
                             RemoteClaims next = change.apply(RemoteClaims.of(image));
                             return new Metadata.Change<>(
-                                    List.of(next.toRecord()),
-                                    new Claim(next.keys().getLast(), image));
+                                    records(image, next), new Claim(next.keys().getLast(), image));
                         })
                 .thenCompose(
                         claim -> {
                             unconfirmed = claim;
+                            graceClaim = graceDue ? claim : graceClaim;
+                            graceDue = false;
                             return tasks.inOrder(this::confirm);
                         });
     }
 
+    private List<MetadataRecord> records(MetadataImage image, RemoteClaims next) {
+        long epoch = epochOf(next.keys());
+        if (!graceDue || epoch == 1) { // The first claim finds an empty store.
+            return List.of(next.toRecord());
+        }
+        RemoteGrace before =
+                epoch == next.takeOverEpoch() ? RemoteGrace.NONE : RemoteGrace.of(image);
+        return List.of(next.toRecord(), before.restart(epoch, clock.wallMillis()).toRecord());
+    }
+
     private CompletionStage<?> confirm() throws IOException {
         Claim claim = Objects.requireNonNull(unconfirmed);
+        heldIn = access.store().attachment();
         put(access.store(), claim.key);
+        verify(); // A copy of this broker may have claimed the same epoch at the same time.
         firstEpoch = Math.min(firstEpoch, claim.epoch());
         unconfirmed = null;
         fencing = null;

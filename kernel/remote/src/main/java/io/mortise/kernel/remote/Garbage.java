@@ -11,6 +11,9 @@ import java.util.Set;
 final class Garbage {
     private static final int MAX_ENTRIES = 20_000;
 
+    /** Keys that roots have dropped, and folders to list. */
+    record Candidates(List<String> keys, List<String> prefixes) {}
+
     private final Set<String> keys = new LinkedHashSet<>();
     private final Set<String> prefixes = new LinkedHashSet<>();
 
@@ -38,11 +41,11 @@ final class Garbage {
         return keys.isEmpty() && prefixes.isEmpty();
     }
 
-    /** Empties this collection into a sweep. Call it before the claim under which that runs. */
-    synchronized Sweep take(RemoteAccess access) {
-        var sweep = new Sweep(access, List.copyOf(keys), List.copyOf(prefixes));
+    /** Empties this collection for a sweep. Call it before the claim under which that runs. */
+    synchronized Candidates take() {
+        var candidates = new Candidates(List.copyOf(keys), List.copyOf(prefixes));
         keys.clear();
         prefixes.clear();
-        return sweep;
+        return candidates;
     }
 }

@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * The store of whichever version of its plugin is running. It counts the requests, and remembers
- * why they fail. A stopped plugin is an outage. Thread-safe.
+ * why they fail. A stopped plugin is an outage. A started one may have other settings, so its store
+ * is read-only until {@link Claims} has verified it. Thread-safe.
  */
 public final class MonitoredStore implements ObjectStore {
     /** A failure that has not recurred for this long ends with the success of any operation. */
@@ -49,7 +50,21 @@ public final class MonitoredStore implements ObjectStore {
         DELETE
     }
 
-    private record Running(ObjectStore store, ClassLoader loader) {}
+    /** The store of one run of its plugin. */
+    static final class Attachment {
+        private final ObjectStore store;
+        private final ClassLoader loader;
+        private volatile boolean writable;
+
+        private Attachment(ObjectStore store, ClassLoader loader) {
+            this.store = store;
+            this.loader = loader;
+        }
+
+        void setWritable(boolean allowed) {
+            writable = allowed;
+        }
+    }
 
     private interface Call<T> {
         T run(ObjectStore store) throws IOException;
@@ -68,7 +83,7 @@ public final class MonitoredStore implements ObjectStore {
     private final Supplier<String> absence;
     private final Map<Verb, Metrics.Counter> requests = new EnumMap<>(Verb.class);
     private final Metrics.Counter failures;
-    private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
+    private final AtomicReference<@Nullable Attachment> running = new AtomicReference<>();
 
     /** Guarded by this. */
     private final Map<Verb, Outage> outages = new EnumMap<>(Verb.class);
@@ -95,9 +110,19 @@ public final class MonitoredStore implements ObjectStore {
 
     /** Sends requests to a plugin's store until the result is closed or another one is attached. */
     public Registration attach(ObjectStore store, ClassLoader loader) {
-        var attached = new Running(store, loader);
+        var attached = new Attachment(store, loader);
         running.set(attached);
         return () -> running.compareAndSet(attached, null);
+    }
+
+    /** Returns the store that gets the requests, or null if its plugin is not running. */
+    @Nullable Attachment attachment() {
+        return running.get();
+    }
+
+    boolean isWritable() {
+        Attachment now = running.get();
+        return now != null && now.writable;
     }
 
     @Override
@@ -152,17 +177,21 @@ public final class MonitoredStore implements ObjectStore {
     @Override
     public List<String> warnings() {
         try {
-            return call(ObjectStore::warnings);
+            return call(running.get(), ObjectStore::warnings);
         } catch (IOException | RuntimeException unavailable) {
             return List.of();
         }
     }
 
     private <T> T monitor(Verb verb, Call<T> call) throws IOException {
+        Attachment now = running.get();
+        if (now != null && !now.writable && (verb == Verb.PUT || verb == Verb.DELETE)) {
+            throw new IOException("the store is not claimed");
+        }
         long startNanos = clock.nanoTime();
         Objects.requireNonNull(requests.get(verb)).add(1);
         try {
-            T result = call(call);
+            T result = call(now, call);
             succeeded(verb);
             return result;
         } catch (IOException | RuntimeException | LinkageError e) {
@@ -176,8 +205,7 @@ public final class MonitoredStore implements ObjectStore {
         }
     }
 
-    private <T> T call(Call<T> call) throws IOException {
-        Running now = running.get();
+    private <T> T call(@Nullable Attachment now, Call<T> call) throws IOException {
         if (now == null) {
             throw new IOException(absence.get());
         }

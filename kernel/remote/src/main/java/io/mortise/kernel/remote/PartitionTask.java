@@ -4,7 +4,6 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.compaction.CompactionPoint;
-import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.tier.RemoteRoot;
@@ -232,15 +231,20 @@ final class PartitionTask {
         boolean discarded =
                 log.info().tierSettings().discards()
                         && next.start() >= Math.max(next.localStart(), log.info().coldEnd());
-        return discarded || !next.hasRecords()
-                ? RemoteRoot.emptyAt(next.start())
-                : next.advanceLocalStart(log.lostLocalEnd());
+        if (!discarded && next.hasRecords()) {
+            return next.advanceLocalStart(log.lostLocalEnd());
+        }
+        boolean staysLocal = log.info().settings().compact() != null && dueEnd <= next.start();
+        return staysLocal ? RemoteRoot.localOnlyAt(next.start()) : RemoteRoot.emptyAt(next.start());
     }
 
     private CompletionStage<?> follow() {
         RemoteRoot before = root();
         if (followed(before).equals(before)) {
             return Tasks.done();
+        }
+        if (before.isLocalOnly()) {
+            log.restartCatchUp();
         }
         return access.commit(id, (_, root) -> followed(root))
                 .thenRun(
@@ -252,7 +256,7 @@ final class PartitionTask {
     }
 
     private void listAtNextSweep() {
-        garbage.addPrefix(StoreKeys.ofPartition(id.topicId(), id.partition()));
+        garbage.addPrefix(StoreKeys.ofLog(log));
     }
 
     private CompletionStage<?> expire() throws IOException {
@@ -263,10 +267,19 @@ final class PartitionTask {
         wantedLocalStart = log.uploads() ? log.local().wantedStart(now) : 0;
         dueEnd = Math.max(dueEnd, wantedLocalStart);
         flushEnd = flushEnd < 0 ? dueEnd : flushEnd;
-        if (claims.held() == null) {
+        // Retention needs no claim, which a full store may refuse.
+        if (!access.store().isWritable()) {
             return Tasks.done();
         }
         RemoteRoot root = root();
+        long localMillis = log.info().tierSettings().localRetentionMillis();
+        if (log.uploads() && localMillis >= 0 && log.hasTimestampAfter(now)) {
+            // The age of an object counts from its upload at the latest.
+            wantedLocalStart =
+                    Math.max(
+                            wantedLocalStart,
+                            access.open(id, root).endOfExpired(now - localMillis, 0));
+        }
         long start =
                 expiry.newStart(
                         access.open(id, root),
@@ -293,7 +306,7 @@ final class PartitionTask {
     private CompletionStage<?> upload(int objectBytes, int maxBytes) throws IOException {
         int leaderEpoch = log.leaderEpoch();
         RemoteRoot root = root();
-        long end = uploadEnd(objectBytes);
+        long end = root.isLocalOnly() ? 0 : uploadEnd(objectBytes);
         awaitsCompaction = end > 0 && !log.mayUploadNow();
         // If the check has made a larger upload due, the next visit has the memory for it.
         if (end == 0
@@ -321,10 +334,7 @@ final class PartitionTask {
      */
     private CompletionStage<?> revise(RemoteRoot base, long end, int leaderEpoch, Edit edit)
             throws IOException {
-        Claims.Claim claim = claims.held();
-        if (claim == null) {
-            throw new IOException("the store is not claimed");
-        }
+        Claims.Claim claim = claims.requireHeld();
         RemoteLog.Revision revision;
         try {
             revision = edit.write(access.open(id, base), claim.epoch());
@@ -338,10 +348,8 @@ final class PartitionTask {
                             if (!root.manifest().equals(base.manifest())
                                     || root.end() < base.end()
                                     || log.leaderEpoch() != leaderEpoch
-                                    || !RemoteClaims.of(image)
-                                            .keys()
-                                            .getLast()
-                                            .equals(claim.key())) {
+                                    || root.isLocalOnly()
+                                    || !claims.isCurrent(claim, image)) {
                                 throw new RefusedException(
                                         Reason.BUSY,
                                         "the partition or the claim has changed during an upload");

@@ -14,6 +14,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.tiered.ObjectInspector;
 import io.mortise.spi.tiered.RemoteLog;
 import io.mortise.spi.tiered.Tier;
 
@@ -23,7 +24,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,6 +34,9 @@ import java.util.function.UnaryOperator;
 /** The object store and the roots, as every node uses them in any role. Thread-safe. */
 public final class RemoteAccess implements RemoteLogs {
     private static final long READ_FAULT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long LARGE_READ_WAIT_SECONDS = 10;
+    private static final int LARGE_READ_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 16, 1, 128 << 20);
 
     private record ReadFault(String message, long nanos) {}
 
@@ -38,6 +44,7 @@ public final class RemoteAccess implements RemoteLogs {
     private final Clock clock;
     private final MonitoredStore store;
     private final Supplier<String> absence;
+    private final Semaphore largeReads = new Semaphore(LARGE_READ_BYTES, true);
     private volatile @Nullable Tier tier;
     private volatile @Nullable ReadFault readFault;
 
@@ -77,7 +84,36 @@ public final class RemoteAccess implements RemoteLogs {
 
     @Override
     public RemoteLog open(LogId id, RemoteRoot root) throws IOException {
-        return tier().log(StoreKeys.ofPartition(id.topicId(), id.partition()), root.manifest());
+        return open(StoreKeys.ofPartition(id.topicId(), id.partition()), root);
+    }
+
+    RemoteLog open(String folder, RemoteRoot root) throws IOException {
+        return tier().log(folder, root.manifest(), root.start(), metadata.image().version());
+    }
+
+    ObjectInspector inspector() throws IOException {
+        ObjectInspector inspector = tier().inspector();
+        if (inspector == null) {
+            throw new IOException(
+                    "the installed plugin 'storage-tiered' is of an earlier release; upgrade it");
+        }
+        return inspector;
+    }
+
+    @Override
+    public Registration reserveLargeRead(long bytes) throws IOException {
+        int permits = Math.clamp(bytes, 0, LARGE_READ_BYTES);
+        try {
+            if (!largeReads.tryAcquire(permits, LARGE_READ_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(
+                        "too many large messages are being read from the object store");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for memory", e);
+        }
+        var held = new AtomicInteger(permits);
+        return () -> largeReads.release(held.getAndSet(0));
     }
 
     @Override

@@ -37,6 +37,7 @@ final class Rounds {
     private volatile Map<TieredLog, PartitionTask> partitions = Map.of();
     private volatile @Nullable String unshared;
     private int objectBytes = Integer.MAX_VALUE;
+    private MonitoredStore.@Nullable Attachment attachment;
     private long nextCheckNanos;
     private boolean flushDue;
     private boolean worked;
@@ -69,6 +70,14 @@ final class Rounds {
                 .orElse(compactor.problem());
     }
 
+    /**
+     * Has the next round verify all objects again before their local copies go. Call it between two
+     * rounds.
+     */
+    void forgetPartitions() {
+        partitions = Map.of();
+    }
+
     void requestFlush() {
         flushDue = true;
     }
@@ -84,6 +93,10 @@ final class Rounds {
 
     CompletionStage<?> run() throws IOException {
         worked = false;
+        if (!Objects.equals(attachment, access.store().attachment())) {
+            attachment = access.store().attachment();
+            forgetPartitions();
+        }
         if (claims.held() != null) {
             objectBytes = access.tier().objectBytes();
         }
@@ -180,6 +193,7 @@ final class Rounds {
             return Tasks.done();
         }
         claims.verify();
+        claims.requireHeld(); // The objects were confirmed in the store that the claim was put in.
         return access.metadata()
                 .change(
                         image -> {

@@ -6,20 +6,15 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.tier.RemoteRoot;
-import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.runtime.Scheduler;
-import io.mortise.spi.tiered.RemoteLog;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Gatherers;
@@ -30,7 +25,7 @@ import java.util.stream.LongStream;
  * partition. Not thread-safe; the methods block.
  */
 public final class StoreAudit {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreAudit.class);
+
     private static final int MAX_PROBLEMS = 1_000;
     private static final int PARALLEL_PARTITIONS = 16;
 
@@ -46,46 +41,10 @@ public final class StoreAudit {
 
     private final RemoteAccess access;
     private final MetadataImage image;
-    private String folder = "";
-
-    /**
-     * The sorted tokens of the keys that are needed in that folder, or null if they are unknown.
-     */
-    private long @Nullable [] needed;
 
     public StoreAudit(RemoteAccess access, MetadataImage image) {
         this.access = access;
         this.image = image;
-    }
-
-    /** Visits the objects of logs below a prefix that no root names. */
-    void forEachOrphan(String prefix, ObjectStore.KeyVisitor visitor) throws IOException {
-        access.store()
-                .list(
-                        prefix,
-                        key -> {
-                            if (StoreKeys.epoch(key) != StoreKeys.FOREIGN && isOrphan(key)) {
-                                visitor.visit(key);
-                            }
-                        });
-    }
-
-    private boolean isOrphan(String key) throws IOException {
-        if (!folder.equals(StoreKeys.folder(key))) {
-            folder = StoreKeys.folder(key);
-            needed = null;
-            RemoteLog log = access.tier().log(folder, StoreKeys.root(image, key).manifest());
-            var tokens = LongStream.builder();
-            try {
-                log.forEachKey(it -> tokens.add(StoreKeys.token(it)));
-                needed = tokens.build().sorted().toArray();
-            } catch (StoreUnavailableException e) {
-                throw e;
-            } catch (IOException e) {
-                LOG.warn("All objects below {} are kept, because {}", folder, Tasks.describe(e));
-            }
-        }
-        return needed != null && Arrays.binarySearch(needed, StoreKeys.token(key)) < 0;
     }
 
     private List<Stored> partitions() {
@@ -110,12 +69,13 @@ public final class StoreAudit {
     Findings check() throws IOException {
         List<String> problems = new ArrayList<>();
         var orphans = new AtomicLong();
-        forEachOrphan(StoreKeys.LOGS, _ -> orphans.incrementAndGet());
+        var unneeded = new Orphans(access, image);
+        access.store()
+                .list(StoreKeys.LOGS, key -> orphans.addAndGet(unneeded.contains(key) ? 1 : 0));
         long objects = 0;
         for (Stored it : partitions()) {
             objects +=
-                    access.tier()
-                            .log(it.folder, it.root.manifest())
+                    access.open(it.folder, it.root)
                             .check(
                                     problem -> {
                                         if (problems.size() < MAX_PROBLEMS) {
@@ -133,13 +93,10 @@ public final class StoreAudit {
     public List<String> findMissing(Scheduler scheduler) {
         return partitions().stream()
                 .filter(it -> it.root.manifest().hasObjects())
-                .map(
-                        it ->
-                                CompletableFuture.supplyAsync(
-                                        () -> firstMissing(it), scheduler::execute))
+                .map(it -> new Tasks(scheduler).fork(() -> firstMissing(it)))
                 .gather(Gatherers.windowFixed(PARALLEL_PARTITIONS))
                 .flatMap(List::stream)
-                .flatMap(it -> it.join().stream())
+                .flatMap(it -> it.get().stream())
                 .toList();
     }
 
@@ -156,8 +113,7 @@ public final class StoreAudit {
                                 }
                             });
             long[] present = tokens.build().sorted().toArray();
-            access.tier()
-                    .log(partition.folder, partition.root.manifest())
+            access.open(partition.folder, partition.root)
                     .forEachKey(
                             key -> {
                                 if (Arrays.binarySearch(present, StoreKeys.token(key)) < 0) {

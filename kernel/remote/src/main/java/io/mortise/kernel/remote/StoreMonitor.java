@@ -34,6 +34,7 @@ public final class StoreMonitor {
     private volatile long seenEpoch;
 
     private volatile boolean lacksClaim;
+    private volatile boolean claimedByPeer;
 
     // Used only by the probe.
     private long nextProbeNanos;
@@ -54,6 +55,20 @@ public final class StoreMonitor {
     /** Returns the epoch of the cluster's claim that this node has last seen in its store, or 0. */
     public long seenEpoch() {
         return seenEpoch;
+    }
+
+    /**
+     * Returns true if a node has claimed the store since the members were last all stopped. The
+     * members tell each other, and none stores it.
+     *
+     * @param reportedByPeer true if another member's last report says so
+     */
+    public boolean isClaimedSinceStart(boolean reportedByPeer) {
+        if (reportedByPeer) {
+            claimedByPeer = true;
+        }
+        TierService service = active;
+        return claimedByPeer || (service != null && !service.claims().isGraceDue());
     }
 
     /**
@@ -134,6 +149,12 @@ public final class StoreMonitor {
     public @Nullable String fenced() {
         TierService service = active;
         return service == null ? null : service.claims().fencing();
+    }
+
+    /** Returns the message of the alarm {@code remote-ahead}, or null. */
+    public @Nullable String ahead() {
+        TierService service = active;
+        return service == null ? null : service.newerObjects();
     }
 
     /** Returns the message of the alarm {@code remote-behind}, or null. */

@@ -3,9 +3,16 @@
 
 package io.mortise.kernel.remote;
 
+import io.mortise.kernel.metadata.RemoteGrace;
+import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.tiered.ObjectName;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Deletes the objects of earlier epochs that the roots of a claim do not need. Nothing else deletes
@@ -14,54 +21,110 @@ import java.util.List;
 final class Sweep {
     private static final int BATCH_KEYS = 1_000;
 
-    private final RemoteAccess access;
-    private final List<String> droppedKeys;
-    private final List<String> prefixes;
-    private final List<String> batch = new ArrayList<>();
-    private long deleted;
-
-    Sweep(RemoteAccess access, List<String> droppedKeys, List<String> prefixes) {
-        this.access = access;
-        this.droppedKeys = droppedKeys;
-        this.prefixes = prefixes;
+    private interface KeyTest {
+        boolean test(String key) throws IOException;
     }
 
-    long deletedObjects() {
-        return deleted;
+    private final RemoteAccess access;
+    private final Claims.Claim claim;
+    private final AtomicLong deleted;
+    private final RemoteGrace grace;
+    private final Orphans orphans;
+    private final List<String> batch = new ArrayList<>();
+
+    /** Creates a sweep that adds the number of its deletions to {@code deleted}. */
+    Sweep(RemoteAccess access, Claims.Claim claim, AtomicLong deleted) {
+        this.access = access;
+        this.claim = claim;
+        this.deleted = deleted;
+        this.grace = RemoteGrace.of(access.metadata().image());
+        this.orphans = new Orphans(access, claim.image());
+    }
+
+    private boolean isInEpochs(String key) {
+        long epoch = StoreKeys.epoch(key);
+        return epoch >= grace.epoch() && epoch < claim.epoch();
+    }
+
+    /** Deletes the earlier backups and claims. Call it first, because backups name objects. */
+    void deleteBackups() throws IOException {
+        delete(StoreKeys.BACKUPS, this::isInEpochs);
+        delete(StoreKeys.EPOCHS, this::isInEpochs);
+    }
+
+    void deleteOrphans(Garbage.Candidates candidates) throws IOException {
+        for (String key : candidates.keys()) {
+            deleteIf(key, this::isInEpochs);
+        }
+        flush();
+        for (String prefix : candidates.prefixes()) {
+            delete(prefix, key -> isInEpochs(key) && orphans.contains(key));
+        }
+        if (grace.epoch() == 0 && candidates.prefixes().contains(StoreKeys.LOGS)) {
+            delete(StoreKeys.ROOTS, this::isInEpochs);
+        }
+    }
+
+    /** Deletes what was already unneeded at an earlier start, regardless of the grace period. */
+    void deleteOrphans(SavedRoots saved) throws IOException {
+        KeyTest isOlder = key -> StoreKeys.epoch(key) < saved.epoch();
+        for (String prefix : List.of(StoreKeys.BACKUPS, StoreKeys.EPOCHS, StoreKeys.ROOTS)) {
+            delete(prefix, isOlder);
+        }
+        var orphansThen = new Orphans(access, saved::root);
+        delete(
+                StoreKeys.LOGS,
+                key -> isOlder.test(key) && orphansThen.contains(key) && orphans.contains(key));
     }
 
     /**
-     * Deletes the earlier backups and claims from an epoch on. Call it first, because backups name
-     * objects.
+     * Makes room when no new backup or claim can be written. The newest backup stays, with all that
+     * it may need for the records that have not been deleted since.
      */
-    void deleteBackups(Claims.Claim claim, long fromEpoch) throws IOException {
-        for (String prefix : List.of(StoreKeys.BACKUPS, StoreKeys.EPOCHS)) {
-            access.store()
-                    .list(
-                            prefix,
-                            key -> {
-                                if (StoreKeys.epoch(key) >= fromEpoch) {
-                                    deleteIfOlder(key, claim);
-                                }
-                            });
+    void deleteWithoutNewBackup(Set<String> compactedFolders) throws IOException {
+        String backup = StoreKeys.newestBackup(access.store());
+        long backupEpoch = backup == null ? 0 : StoreKeys.epoch(backup);
+        delete(
+                StoreKeys.BACKUPS,
+                key ->
+                        StoreKeys.epoch(key) != backupEpoch
+                                && (isInEpochs(key) || StoreKeys.epoch(key) == claim.epoch()));
+        delete(
+                StoreKeys.LOGS,
+                key ->
+                        isInEpochs(key)
+                                && orphans.contains(key)
+                                && (StoreKeys.epoch(key) > backupEpoch
+                                        || hasOnlyDeletedRecords(key, compactedFolders)));
+    }
+
+    private boolean hasOnlyDeletedRecords(String key, Set<String> compactedFolders)
+            throws IOException {
+        TopicEntry topic = StoreKeys.topic(claim.image(), key);
+        if (topic == null) {
+            return true;
         }
+        ObjectName name = ObjectName.parse(key);
+        if (name == null || !name.mayBe(ObjectName.Kind.DATA)) {
+            return false;
+        }
+        RemoteRoot root = topic.root(StoreKeys.partition(key));
+        long first = access.inspector().dataStart(key);
+        if (first < 0 || first >= root.start()) {
+            return false;
+        }
+        // Only compaction drops an object that reaches beyond the start.
+        return !compactedFolders.contains(StoreKeys.folder(key))
+                || access.inspector().dataEnd(key) <= root.start();
+    }
+
+    private void delete(String prefix, KeyTest unneeded) throws IOException {
+        access.store().list(prefix, key -> deleteIf(key, unneeded));
         flush();
     }
 
-    void deleteOrphans(Claims.Claim claim) throws IOException {
-        for (String key : droppedKeys) {
-            deleteIfOlder(key, claim);
-        }
-        flush();
-        var audit = new StoreAudit(access, claim.image());
-        for (String prefix : prefixes) {
-            audit.forEachOrphan(prefix, key -> deleteIfOlder(key, claim));
-        }
-        flush();
-    }
-
-    private void deleteIfOlder(String key, Claims.Claim claim) throws IOException {
-        if (StoreKeys.epoch(key) < claim.epoch()) {
+    private void deleteIf(String key, KeyTest unneeded) throws IOException {
+        if (unneeded.test(key)) {
             batch.add(key);
         }
         if (batch.size() == BATCH_KEYS) {
@@ -72,7 +135,7 @@ final class Sweep {
     private void flush() throws IOException {
         if (!batch.isEmpty()) {
             access.store().delete(List.copyOf(batch));
-            deleted += batch.size();
+            deleted.addAndGet(batch.size());
             batch.clear();
         }
     }

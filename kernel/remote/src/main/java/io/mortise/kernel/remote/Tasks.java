@@ -15,6 +15,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Chains steps on a scheduler. A step may wait for the store, but never for the metadata or another
@@ -37,6 +39,23 @@ record Tasks(Scheduler scheduler) {
             last = last.thenComposeAsync(_ -> run(step), scheduler::execute);
         }
         return last;
+    }
+
+    /** Starts a task. The result waits for it, or runs it if the scheduler has not begun to. */
+    <T> Supplier<T> fork(Supplier<T> task) {
+        var result = new CompletableFuture<T>();
+        var begun = new AtomicBoolean();
+        Runnable once =
+                () -> {
+                    if (begun.compareAndSet(false, true)) {
+                        var _ = result.completeAsync(task, Runnable::run);
+                    }
+                };
+        scheduler.execute(once);
+        return () -> {
+            once.run();
+            return result.join();
+        };
     }
 
     private static CompletionStage<Boolean> run(Step step) {

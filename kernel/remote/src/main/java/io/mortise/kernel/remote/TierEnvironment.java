@@ -34,6 +34,9 @@ public record TierEnvironment(
         /** Returns true once queues and sessions are recovered, and have placed their holds. */
         boolean isRecovered();
 
+        /** Returns true if a node has claimed the store since the members were last all stopped. */
+        boolean isFailover();
+
         /** Returns the offset from which a start reads a partition, which therefore stays local. */
         long recoveryOffset(LogId log);
 

@@ -5,8 +5,6 @@ package io.mortise.kernel.remote;
 
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.MetadataRecord;
-import io.mortise.kernel.metadata.RemoteClaims;
-import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -23,38 +21,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * Runs the active node's tasks for the object store: rounds of uploads, and cycles. A cycle uploads
- * what is due and claims a new epoch. While the rounds continue, it then writes a backup, checks
- * the claim and sweeps. Thread-safe.
+ * Runs the active node's tasks for the object store: {@link Rounds} of uploads, and {@link Cycles}
+ * between and beside them. Thread-safe.
  */
 public final class TierService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TierService.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long MAX_CLAIM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(8);
-
-    /** Finds the objects of puts that completed after they had failed. */
-    private static final long FULL_LISTING_NANOS = TimeUnit.DAYS.toNanos(1);
-
-    /**
-     * The previous owner of the store may be alive, and have no other copy of its newest objects.
-     */
-    private static final long TAKE_OVER_GRACE_MILLIS = TimeUnit.DAYS.toMillis(1);
-
-    /** Backups pause compaction, so they may take only a tenth of the time. */
-    private static final int BACKUP_SPACING = 10;
-
-    private enum Trigger {
-        TIMER,
-        SYNC,
-        TAKE_OVER
-    }
-
-    private record Cycle(Trigger trigger, CompletableFuture<Long> deletedObjects) {}
 
     private final TierEnvironment environment;
     private final RemoteAccess access;
@@ -64,22 +39,9 @@ public final class TierService implements AutoCloseable {
     private final Claims claims;
     private final Rounds rounds;
     private final Registration deletions;
-    private final AtomicReference<@Nullable Cycle> requested = new AtomicReference<>();
-    private final AtomicBoolean checking = new AtomicBoolean();
+    private final GracePeriod grace;
+    private final Cycles cycles;
     private volatile boolean closed;
-    private volatile @Nullable Cycle cycle;
-    private volatile @Nullable String cycleFailure;
-    private volatile long dueNanos;
-    private volatile List<String> warnings = List.of();
-
-    // Used by the steps of a cycle, one after the other.
-    private boolean flushing;
-    private boolean beganBackup;
-    private long startNanos;
-    private long retryNanos;
-    private long fullListingNanos;
-    private long backupNanos;
-    private long backupVersion;
 
     /** Starts the tasks, which wait until the broker has recovered its queues and sessions. */
     public TierService(TierEnvironment environment) {
@@ -87,11 +49,10 @@ public final class TierService implements AutoCloseable {
         this.access = environment.access();
         this.clock = environment.clock();
         this.tasks = environment.tasks();
-        this.claims = new Claims(access, tasks, environment.random());
+        this.claims = new Claims(environment);
         this.rounds = new Rounds(environment, claims, garbage);
-        this.dueNanos = clock.nanoTime();
-        this.startNanos = dueNanos;
-        this.fullListingNanos = dueNanos;
+        this.grace = new GracePeriod(environment, claims);
+        this.cycles = new Cycles(environment, garbage, claims, rounds, grace);
         this.deletions =
                 access.metadata()
                         .onChange(
@@ -120,167 +81,22 @@ public final class TierService implements AutoCloseable {
             return;
         }
         var _ =
-                tasks.inOrder(this::beginCycleIfDue, rounds::run, this::claimIfFlushed)
+                tasks.inOrder(cycles::beforeRound, rounds::run)
+                        .whenComplete((_, failure) -> roundEnded(failure));
+    }
+
+    private void roundEnded(@Nullable Throwable failure) {
+        if (closed) {
+            return;
+        }
+        if (failure != null && Tasks.ifUnexpected(failure) != null) {
+            LOG.error("A round of uploads has failed; retrying", failure);
+        }
+        long pauseNanos = failure == null && rounds.worked() ? 0 : TICK_NANOS;
+        var _ =
+                tasks.inOrder(() -> cycles.afterRound(failure))
                         .whenComplete(
-                                (_, failure) -> {
-                                    if (failure != null && flushing) {
-                                        flushing = false;
-                                        endCycle(0, failure);
-                                    } else if (failure != null
-                                            && !closed
-                                            && Tasks.ifUnexpected(failure) != null) {
-                                        LOG.error(
-                                                "A round of uploads has failed; retrying", failure);
-                                    }
-                                    if (!closed) {
-                                        environment
-                                                .scheduler()
-                                                .schedule(
-                                                        this::tick,
-                                                        failure == null && rounds.worked()
-                                                                ? 0
-                                                                : TICK_NANOS);
-                                    }
-                                });
-    }
-
-    private CompletionStage<?> beginCycleIfDue() {
-        if (cycle != null) {
-            return Tasks.done();
-        }
-        Cycle request = requested.getAndSet(null);
-        boolean lostClaim = claims.held() == null && cycleFailure == null;
-        if (request == null && !lostClaim && clock.nanoTime() - startNanos < 0) {
-            return Tasks.done();
-        }
-        Cycle next =
-                request == null ? new Cycle(Trigger.TIMER, new CompletableFuture<>()) : request;
-        cycle = next;
-        beganBackup = false;
-        // The round follows even without the store, because roots must follow their logs.
-        return tasks.inOrder(() -> open(next.trigger), () -> flushIfNeeded(next.trigger))
-                .exceptionally(
-                        failure -> {
-                            endCycle(0, failure);
-                            return false;
-                        });
-    }
-
-    private CompletionStage<?> open(Trigger trigger) throws IOException {
-        access.tier();
-        if (trigger == Trigger.TAKE_OVER) {
-            return claims.takeOver(clock.wallMillis());
-        }
-        if (claims.held() == null) {
-            return claims.claim();
-        }
-        claims.verify();
-        return Tasks.done();
-    }
-
-    private CompletionStage<?> flushIfNeeded(Trigger trigger) {
-        if (trigger != Trigger.TIMER || clock.nanoTime() - fullListingNanos >= 0) {
-            fullListingNanos = clock.nanoTime() + FULL_LISTING_NANOS;
-            garbage.addPrefix(StoreKeys.LOGS);
-            warnings = access.store().warnings();
-            warnings.forEach(it -> LOG.warn("Check the object store: {}", it));
-        }
-        flushing = !garbage.isEmpty() || backupVersion != environment.owner().backupVersion();
-        if (flushing) {
-            rounds.requestFlush();
-        } else {
-            endCycle(0, null);
-        }
-        return Tasks.done();
-    }
-
-    private CompletionStage<?> claimIfFlushed() throws IOException {
-        if (!flushing || (claims.held() != null && !rounds.isFlushed())) {
-            return Tasks.done();
-        }
-        Sweep sweep = garbage.take(access);
-        Trigger trigger = Objects.requireNonNull(cycle).trigger;
-        return claims.claim()
-                .thenRun(
-                        () -> {
-                            Claims.Claim claim = Objects.requireNonNull(claims.held());
-                            flushing = false;
-                            var _ =
-                                    tasks.inOrder(
-                                                    () -> backUp(claim),
-                                                    () -> sweep(sweep, claim, trigger))
-                                            .whenComplete(
-                                                    (_, failure) ->
-                                                            endCycle(
-                                                                    sweep.deletedObjects(),
-                                                                    failure));
-                        });
-    }
-
-    private CompletionStage<?> backUp(Claims.Claim claim) throws IOException {
-        long beginNanos = clock.nanoTime();
-        beganBackup = true;
-        backupVersion = environment.owner().backupVersion();
-        return environment
-                .owner()
-                .backUp(claim.epoch())
-                .thenRun(() -> backupNanos = clock.nanoTime() - beginNanos);
-    }
-
-    private CompletionStage<?> sweep(Sweep sweep, Claims.Claim claim, Trigger trigger)
-            throws IOException {
-        claims.verify();
-        RemoteClaims known = RemoteClaims.of(claim.image());
-        boolean spare =
-                trigger != Trigger.SYNC
-                        && known.takeOverEpoch() > 0
-                        && clock.wallMillis() - known.takeOverMillis() < TAKE_OVER_GRACE_MILLIS;
-        sweep.deleteBackups(claim, spare ? known.takeOverEpoch() : 0);
-        if (spare || checking.get()) {
-            garbage.addPrefix(StoreKeys.LOGS);
-        } else {
-            sweep.deleteOrphans(claim);
-        }
-        if (rounds.problem() == null) {
-            access.store().clearOutages();
-        }
-        return Tasks.done();
-    }
-
-    private void endCycle(long deleted, @Nullable Throwable failure) {
-        Cycle ended = Objects.requireNonNull(cycle);
-        String reason = failure == null ? null : Tasks.describe(failure);
-        if (failure == null) {
-            retryNanos = 0;
-            startNanos =
-                    clock.nanoTime()
-                            + Math.max(environment.cycleNanos(), BACKUP_SPACING * backupNanos);
-            dueNanos = startNanos;
-        } else {
-            garbage.addPrefix(StoreKeys.LOGS);
-            retryNanos =
-                    Math.min(
-                            2 * retryNanos + TICK_NANOS,
-                            beganBackup ? environment.cycleNanos() : MAX_CLAIM_RETRY_NANOS);
-            startNanos = clock.nanoTime() + retryNanos;
-            if (!closed && cycleFailure == null) {
-                LOG.warn(
-                        "Cannot update the object store; retrying. {}",
-                        reason,
-                        Tasks.ifUnexpected(failure));
-            }
-        }
-        cycleFailure = reason;
-        cycle = null;
-        String problem = reason == null ? rounds.problem() : reason;
-        if (problem == null) {
-            ended.deletedObjects.complete(deleted);
-        } else {
-            ended.deletedObjects.completeExceptionally(
-                    failure != null && Stages.cause(failure) instanceof RefusedException refused
-                            ? refused
-                            : new RefusedException(Reason.REMOTE_UNAVAILABLE, problem));
-        }
+                                (_, _) -> environment.scheduler().schedule(this::tick, pauseNanos));
     }
 
     /**
@@ -289,34 +105,73 @@ public final class TierService implements AutoCloseable {
      * @return the number of deleted objects
      */
     public CompletionStage<Long> sync(boolean takeOver) {
-        var request =
-                new Cycle(takeOver ? Trigger.TAKE_OVER : Trigger.SYNC, new CompletableFuture<>());
+        requireReady();
+        return takeOver ? cycles.repair(claims::takeOver) : cycles.sync();
+    }
+
+    private void requireReady() {
         if (!isReady()) {
             throw new RefusedException(
                     Reason.NOT_READY,
                     "the broker is still starting, or not all nodes are upgraded");
         }
-        if (!requested.compareAndSet(null, request)) {
-            throw new RefusedException(Reason.BUSY, "another sync is waiting");
-        }
-        if (closed) {
-            cancel(request);
-        }
-        return request.deletedObjects;
     }
 
     /** Reads all objects, while sweeps keep them. Blocks. */
     public StoreAudit.Findings check() {
-        if (!checking.compareAndSet(false, true)) {
-            throw new RefusedException(Reason.BUSY, "another check is in progress");
-        }
-        try {
+        try (Registration _ = cycles.keepObjects()) {
             return new StoreAudit(access, access.metadata().image()).check();
         } catch (IOException e) {
             throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
-        } finally {
-            checking.set(false);
         }
+    }
+
+    /**
+     * Plans a rebuild of indexes, which blocks. The result completes when it is applied, if that
+     * was requested.
+     */
+    public CompletionStage<Rebuild.Report> rebuild(Rebuild.Request request) {
+        requireReady();
+        var rebuild = new Rebuild(environment, claims, request);
+        var applied = new CompletableFuture<Boolean>();
+        Registration kept = cycles.keepObjects();
+        try {
+            if (rebuild.plan()) {
+                Tasks.Step apply =
+                        () -> {
+                            rounds.forgetPartitions();
+                            return rebuild.apply().thenRun(() -> applied.complete(true));
+                        };
+                cycles.repair(apply)
+                        .whenComplete(
+                                (_, failure) -> {
+                                    if (failure != null) {
+                                        applied.completeExceptionally(failure);
+                                    }
+                                });
+            } else {
+                applied.complete(false);
+            }
+        } catch (IOException e) {
+            applied.completeExceptionally(
+                    new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e)));
+        } catch (RuntimeException e) {
+            applied.completeExceptionally(e);
+        }
+        return applied.whenComplete((_, _) -> kept.close()).thenApply(_ -> rebuild.report());
+    }
+
+    /** Returns the message of the alarm {@code remote-ahead}, or null. */
+    public @Nullable String newerObjects() {
+        return grace.alarm();
+    }
+
+    /**
+     * Returns the time at which the grace period ends, or null if there is none or it needs an
+     * operator.
+     */
+    public @Nullable Long graceEndMillis() {
+        return grace.endMillis();
     }
 
     Claims claims() {
@@ -325,14 +180,15 @@ public final class TierService implements AutoCloseable {
 
     /** Returns why a cycle, an upload or the local deletion does not proceed, or null. */
     @Nullable String problem() {
-        return Stream.<@Nullable String>of(cycleFailure, rounds.problem(), rounds.unshared())
+        return Stream.<@Nullable String>of(
+                        cycles.failure(), rounds.problem(), rounds.unshared(), grace.alarm())
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
     List<String> warnings() {
-        return warnings;
+        return cycles.warnings();
     }
 
     /** Names what is two cycles late, or returns null. */
@@ -342,21 +198,16 @@ public final class TierService implements AutoCloseable {
                 .filter(it -> it.caughtUpNanos() - limit < 0)
                 .map(it -> "the uploads of " + it.log)
                 .findFirst()
-                .orElse(dueNanos - limit < 0 ? "the backup and the deletion of objects" : null);
+                .orElse(
+                        cycles.dueNanos() - limit < 0
+                                ? "the backup and the deletion of objects"
+                                : null);
     }
 
     @Override
     public void close() {
         closed = true;
         deletions.close();
-        cancel(requested.get());
-        cancel(cycle);
-    }
-
-    private static void cancel(@Nullable Cycle pending) {
-        if (pending != null) {
-            pending.deletedObjects.completeExceptionally(
-                    new RefusedException(Reason.SHUTTING_DOWN, "this node is stopping"));
-        }
+        cycles.close();
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 class MonitoredStoreTest {
@@ -46,9 +47,25 @@ class MonitoredStoreTest {
         assertThatThrownBy(() -> store.put("a", ByteBuffer.allocate(1)))
                 .hasMessage("the plugin is stopped");
         store.attach(new MemoryObjectStore(), getClass().getClassLoader());
+        requireNonNull(store.attachment()).setWritable(true);
         store.list(StoreKeys.EPOCHS, _ -> {});
         assertThat(store.outage()).isNotNull();
         store.put("a", ByteBuffer.allocate(1));
+        assertThat(store.outage()).isNull();
+    }
+
+    @Test
+    void aNewlyAttachedStoreIsReadOnly() throws IOException {
+        store.attach(new MemoryObjectStore(), getClass().getClassLoader());
+        requireNonNull(store.attachment()).setWritable(true);
+        var foreign = new MemoryObjectStore();
+        foreign.put("a", ByteBuffer.allocate(1));
+        store.attach(foreign, getClass().getClassLoader());
+
+        assertThatThrownBy(() -> store.put("b", ByteBuffer.allocate(1)))
+                .hasMessage("the store is not claimed");
+        assertThatThrownBy(() -> store.delete(List.of("a"))).hasMessage("the store is not claimed");
+        assertThat(foreign.objects()).containsOnlyKeys("a");
         assertThat(store.outage()).isNull();
     }
 }

@@ -3,6 +3,7 @@
 
 package io.mortise.storage.tiered;
 
+import io.mortise.spi.Registration;
 import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.PluginContext;
@@ -10,45 +11,42 @@ import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.CorruptLogException;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Supplies verified blocks from memory, the disk or the store, and reads ahead. Thread-safe. */
 final class Blocks {
-    /** At 100 ms for each request, this allows one reader about 200 MB/s. */
-    private static final int MAX_READ_AHEAD = 24;
+    /** From this window on, a request of the read-ahead extends to the end of its object. */
+    private static final int WHOLE_OBJECTS_WINDOW = 8;
 
     private static final int MAX_DOWNLOADS = 48;
-    private static final int MAX_SEQUENCES = 4096;
     private static final int CHECKSUM_ATTEMPTS = 3;
-    private static final int ENTRY_OVERHEAD_BYTES = 300;
     private static final long MAX_WAIT_SECONDS = 10;
-
-    private record Position(String log, long offset) {}
 
     private final ObjectStore store;
     private final DiskCache disk;
     private final Scheduler scheduler;
-    private final MemoryCache<Block, byte[]> memory;
+    private final BlockCache memory;
+    private final ReadAheadWindows windows;
     private final int transitBytes;
-    private final Semaphore transit;
+    private final Semaphore downloads;
+    private final Semaphore diskReads;
     private final Metrics.Counter hits;
     private final Metrics.Counter misses;
-
-    /** The read-ahead, in blocks, of a reader that continues at a position. Guarded by this. */
-    private final SequencedMap<Position, Integer> sequences = new LinkedHashMap<>();
 
     Blocks(ObjectStore store, DiskCache disk, PluginContext context, TierSizes sizes) {
         this.store = store;
         this.disk = disk;
         this.scheduler = context.scheduler();
-        this.memory =
-                new MemoryCache<>(sizes.memoryBytes(), it -> it.length + ENTRY_OVERHEAD_BYTES);
+        this.memory = new BlockCache(sizes.memoryBytes(), context.clock());
+        this.windows = new ReadAheadWindows(context.clock());
         this.transitBytes = sizes.memoryBytes() / 2;
-        this.transit = new Semaphore(transitBytes, true);
+        this.downloads = new Semaphore(transitBytes, true);
+        this.diskReads = new Semaphore(transitBytes, true);
         this.hits =
                 context.metrics()
                         .counter(
@@ -61,29 +59,57 @@ final class Blocks {
                                 "Blocks that were downloaded for readers");
     }
 
+    ReadAheadWindows windows() {
+        return windows;
+    }
+
+    boolean isCached(Block block) {
+        return memory.isPresent(block) || disk.has(block);
+    }
+
+    private boolean isCachedOrLoading(Block block) {
+        return memory.isPresentOrLoading(block) || disk.has(block);
+    }
+
     byte[] get(Block block) throws IOException {
-        if (memory.has(block) || disk.has(block)) {
+        if (isCachedOrLoading(block)) {
             hits.add(1);
         }
-        return memory.request(block, () -> load(block)).await();
+        byte[] content = null;
+        while (content == null) { // The read-ahead omits a damaged block, and load reports it.
+            content = memory.request(block, _ -> Map.of(block, load(block))).await().get(block);
+        }
+        return content;
     }
 
     private byte[] load(Block block) throws IOException, InterruptedException {
-        byte[] content = disk.read(block);
-        if (content != null) {
-            return content;
+        // Downloads that hang must not delay cached blocks, so each source has its own limit.
+        byte[] content = null;
+        if (disk.has(block)) {
+            try (Registration _ = reserve(diskReads, block)) {
+                content = disk.read(block);
+            }
         }
+        if (content == null) {
+            try (Registration _ = reserve(downloads, block)) {
+                content = download(block);
+                downloaded(block, content);
+            }
+        }
+        return content;
+    }
+
+    private Registration reserve(Semaphore transit, Block block)
+            throws IOException, InterruptedException {
         if (!transit.tryAcquire(weight(block), MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("the object store is too slow for all readers");
         }
-        try {
-            content = download(block);
-            misses.add(1);
-            disk.write(block, content);
-            return content;
-        } finally {
-            transit.release(weight(block));
-        }
+        return () -> transit.release(weight(block));
+    }
+
+    private void downloaded(Block block, byte[] content) {
+        misses.add(1);
+        disk.write(block, content);
     }
 
     private int weight(Block block) {
@@ -112,37 +138,62 @@ final class Blocks {
     }
 
     /**
-     * Returns the number of blocks to read ahead for a reader that enters a block, and doubles it
-     * for the next.
+     * Starts one download for each object within a window, as far as the memory has room.
+     *
+     * @param ahead the blocks after the reader's current one, also those of an object beyond the
+     *     window
      */
-    synchronized int enter(String log, long offset, Block block) {
-        Integer window = sequences.remove(new Position(log, Math.min(offset, block.baseOffset())));
-        int now = window == null ? 0 : window;
-        sequences.merge(
-                new Position(log, block.endOffset()),
-                Math.clamp(2L * now, 2, MAX_READ_AHEAD),
-                Math::max);
-        if (sequences.size() > MAX_SEQUENCES) {
-            sequences.pollFirstEntry();
-        }
-        return now;
-    }
-
-    /** Starts downloads, as far as that leaves room for blocks that readers wait for. */
-    void readAhead(List<Block> blocks) {
-        int room = transit.availablePermits() - transitBytes / 8;
-        for (Block block : blocks) {
-            if (!memory.has(block) && !disk.has(block)) {
-                room -= weight(block);
-                if (room < 0) {
+    void readAhead(List<Block> ahead, int window) {
+        int windowEnd = Math.min(window, ahead.size());
+        int limit = window < WHOLE_OBJECTS_WINDOW ? windowEnd : ahead.size();
+        for (int from = 0; from < windowEnd; from++) {
+            int to = from;
+            while (to < limit
+                    && ahead.get(to).key().equals(ahead.get(from).key())
+                    && !isCachedOrLoading(ahead.get(to))) {
+                to++;
+            }
+            if (to > from) {
+                // Blocks that are not needed next can wait until one request gets all of them.
+                Runnable download =
+                        memory.requestAhead(
+                                ahead.subList(from, to),
+                                from == 0 ? 1 : to - from,
+                                this::downloadTogether);
+                if (download == null) {
                     return;
                 }
-                scheduler.execute(memory.request(block, () -> load(block)));
+                scheduler.execute(download);
             }
         }
     }
 
+    /** Downloads consecutive blocks with one request, and returns the intact ones. */
+    private Map<Block, byte[]> downloadTogether(List<Block> blocks) throws IOException {
+        int begin = blocks.getFirst().position();
+        byte[] all =
+                store.read(
+                        blocks.getFirst().key(),
+                        begin,
+                        blocks.stream().mapToInt(Block::length).sum());
+        Map<Block, byte[]> intact = new LinkedHashMap<>();
+        for (Block block : blocks) {
+            int from = block.position() - begin;
+            if (from + block.length() > all.length) {
+                break;
+            }
+            byte[] content =
+                    blocks.size() == 1 ? all : Arrays.copyOfRange(all, from, from + block.length());
+            if (block.matches(content)) {
+                downloaded(block, content);
+                intact.put(block, content);
+            }
+        }
+        return intact;
+    }
+
     void consumed(Block block) {
+        memory.finish(block);
         disk.consumed(block);
     }
 

@@ -31,6 +31,9 @@ final class DiskCache {
     /** Small blocks count as this size, which bounds the number of files. */
     private static final int MIN_FILE_BYTES = 64 << 10;
 
+    /** The JDK copies a heap buffer to a direct one of the same size, and keeps that. */
+    private static final int IO_BYTES = 256 << 10;
+
     private static final class CacheFile {
         final String name;
         final int bytes;
@@ -75,8 +78,11 @@ final class DiskCache {
         }
         byte[] content = new byte[block.length()];
         try (StorageFile file = files.open(cached.name, OpenMode.READ)) {
-            if (file.read(ByteBuffer.wrap(content), 0) == content.length
-                    && block.matches(content)) {
+            long read = 0;
+            for (int at = 0; at < content.length; at += IO_BYTES) {
+                read += file.read(piece(content, at), at);
+            }
+            if (read == content.length && block.matches(content)) {
                 return content;
             }
         } catch (IOException e) {
@@ -86,17 +92,23 @@ final class DiskCache {
         return null;
     }
 
-    /** Stores a block that the cache lacks. One thread at a time does so for each block. */
+    private static ByteBuffer piece(byte[] content, int position) {
+        return ByteBuffer.wrap(content, position, Math.min(IO_BYTES, content.length - position));
+    }
+
+    /** Stores a block. One thread at a time does so for each block. */
     void write(Block block, byte[] content) {
         var cached =
                 new CacheFile(
                         Long.toString(numbers.incrementAndGet()),
                         Math.max(MIN_FILE_BYTES, content.length));
-        if (cached.bytes > maxBytes || isDiskNearlyFull()) {
+        if (cached.bytes > maxBytes || has(block) || isDiskNearlyFull()) {
             return;
         }
         try (StorageFile file = files.open(cached.name, OpenMode.CREATE_NEW)) {
-            file.write(ByteBuffer.wrap(content), 0);
+            for (int at = 0; at < content.length; at += IO_BYTES) {
+                file.write(piece(content, at), at);
+            }
         } catch (IOException e) {
             LOG.debug("Cannot write {} to the cache", block, e);
             delete(cached.name);

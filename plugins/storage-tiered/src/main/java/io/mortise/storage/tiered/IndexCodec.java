@@ -22,6 +22,13 @@ final class IndexCodec {
 
     private IndexCodec() {}
 
+    /**
+     * Returns true if an object begins like an index. No log reaches an offset that looks the same.
+     */
+    static boolean isIndex(ByteBuffer head) {
+        return head.limit() >= Integer.BYTES && head.getInt(0) == MAGIC;
+    }
+
     static ByteBuffer encode(String key, List<IndexEntry> entries) {
         int prefixLength = key.lastIndexOf('/') + 1;
         int bytes =

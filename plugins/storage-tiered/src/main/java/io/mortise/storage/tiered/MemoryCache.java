@@ -24,11 +24,6 @@ final class MemoryCache<K, V> {
         this.size = size;
     }
 
-    /** Returns true if a value is present or being loaded. */
-    synchronized boolean has(K key) {
-        return values.containsKey(key) || loading.containsKey(key);
-    }
-
     /** Returns the transfer of a value, which somebody must run. */
     synchronized Transfer<V> request(K key, Callable<V> loader) {
         V present = values.get(key);
@@ -58,7 +53,7 @@ final class MemoryCache<K, V> {
         }
     }
 
-    synchronized void remove(K key) {
+    private void remove(K key) {
         V removed = values.remove(key);
         bytes -= removed == null ? 0 : size.applyAsInt(removed);
     }

@@ -7,13 +7,14 @@ import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.tiered.Manifest;
+import io.mortise.spi.tiered.ObjectName;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Writes data objects, and reads and writes the index through a bounded cache. Thread-safe. */
 final class ObjectFiles {
@@ -21,13 +22,18 @@ final class ObjectFiles {
     private static final int ENTRY_HEAP_BYTES = 240;
     private static final int BLOCK_HEAP_BYTES = 64;
 
+    /** The folder of new objects, and what their {@link ObjectName}s say of their age. */
+    record Place(String prefix, long epoch, long version) {}
+
     private final ObjectStore store;
+    private final AtomicInteger sequence;
     private final PluginContext context;
     private final TierSizes sizes;
     private final MemoryCache<String, List<IndexEntry>> indexes;
 
     ObjectFiles(ObjectStore store, PluginContext context, TierSizes sizes) {
         this.store = store;
+        this.sequence = new AtomicInteger(context.random().nextInt());
         this.context = context;
         this.sizes = sizes;
         this.indexes =
@@ -55,7 +61,7 @@ final class ObjectFiles {
      * Writes a manifest. Data objects move into pages, except for less than a page at each end of
      * the log, where appends and retention would otherwise rewrite a page every time.
      */
-    Manifest writeManifest(String prefix, long epoch, List<IndexEntry> entries) throws IOException {
+    Manifest writeManifest(Place place, List<IndexEntry> entries) throws IOException {
         if (entries.isEmpty()) {
             return Manifest.NONE;
         }
@@ -66,7 +72,7 @@ final class ObjectFiles {
                 packed.addAll(
                         entry.isPage() && packed.isEmpty()
                                 ? loose
-                                : List.of(writeIndex(prefix, epoch, loose)));
+                                : List.of(writeIndex(newKey(place, ObjectName.Kind.PAGE), loose)));
                 loose = new ArrayList<>();
             }
             (entry.isPage() ? packed : loose).add(entry);
@@ -74,9 +80,9 @@ final class ObjectFiles {
         packed.addAll(loose);
         IndexEntry first = entries.getFirst();
         IndexEntry oldest = first.isPage() ? index(first.key()).getFirst() : first;
-        IndexEntry all = writeIndex(prefix, epoch, packed);
+        IndexEntry all = writeIndex(newKey(place, ObjectName.Kind.MANIFEST), packed);
         return new Manifest(
-                all.key().substring(prefix.length()),
+                all.key().substring(place.prefix.length()),
                 all.bytes(),
                 all.maxTimestamp(),
                 oldest.endOffset(),
@@ -99,26 +105,26 @@ final class ObjectFiles {
         return probe;
     }
 
-    private IndexEntry writeIndex(String prefix, long epoch, List<IndexEntry> entries)
-            throws IOException {
-        String key = newKey(prefix, epoch);
+    private IndexEntry writeIndex(String key, List<IndexEntry> entries) throws IOException {
         store.put(key, IndexCodec.encode(key, entries));
         indexes.put(key, entries);
         return IndexEntry.page(key, entries);
     }
 
-    private String newKey(String prefix, long epoch) {
-        return prefix + epoch + "-" + HexFormat.of().toHexDigits(context.random().nextLong());
+    private String newKey(Place place, ObjectName.Kind kind) {
+        return place.prefix
+                + new ObjectName(place.epoch, place.version, kind)
+                        .format(sequence.incrementAndGet());
     }
 
     /** Uploads batches as objects of about equal size, in parallel. No upload outlasts the call. */
-    List<IndexEntry> writeData(String prefix, long epoch, ByteBuffer batches) throws IOException {
+    List<IndexEntry> writeData(Place place, ByteBuffer batches) throws IOException {
         List<Transfer<IndexEntry>> uploads = new ArrayList<>();
         ByteBuffer rest = batches.slice();
         while (rest.hasRemaining()) {
             int objects = Math.max(1, Math.round((float) rest.remaining() / sizes.objectBytes()));
             ByteBuffer content = take(rest, rest.remaining() / objects);
-            String key = newKey(prefix, epoch);
+            String key = newKey(place, ObjectName.Kind.DATA);
             uploads.add(
                     new Transfer<>(
                             () -> {
@@ -153,7 +159,8 @@ final class ObjectFiles {
         return batches.position(to).slice(from, to - from);
     }
 
-    private IndexEntry describe(String key, ByteBuffer content) {
+    /** Returns the entry of a data object. It consumes the buffer. */
+    IndexEntry describe(String key, ByteBuffer content) {
         List<Block> blocks = new ArrayList<>();
         long end = BatchHeader.baseOffset(content, 0);
         while (content.hasRemaining()) {

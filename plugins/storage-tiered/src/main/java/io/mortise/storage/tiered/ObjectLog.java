@@ -23,12 +23,24 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/** The log that one manifest describes. */
-record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blocks)
+/**
+ * The log that one manifest describes. See {@link io.mortise.spi.tiered.Tier#log(String, Manifest,
+ * long, long)}.
+ */
+record ObjectLog(
+        String prefix,
+        Manifest manifest,
+        long start,
+        long version,
+        ObjectFiles files,
+        Blocks blocks)
         implements RemoteLog {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectLog.class);
     private static final long ANY_TIME = Long.MIN_VALUE;
     private static final int PARALLEL_PROBES = 4;
+
+    /** An object rarely has more blocks than this. */
+    private static final int OBJECT_BLOCKS = 16;
 
     private List<IndexEntry> entries() throws IOException {
         return manifest.hasObjects() ? files.index(prefix + manifest.name()) : List.of();
@@ -82,23 +94,39 @@ record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blo
     @Override
     public ByteBuffer read(long offset, long limit, int maxBytes) throws IOException {
         List<Block> found = find(offset, ANY_TIME, 1);
-        if (found.isEmpty()) {
-            return ByteBuffer.allocate(0);
+        return found.isEmpty()
+                ? ByteBuffer.allocate(0)
+                : read(found.getFirst(), offset, limit, maxBytes);
+    }
+
+    @Override
+    public ByteBuffer readCached(long offset, long limit, int maxBytes) throws IOException {
+        List<Block> found = find(offset, ANY_TIME, 1);
+        return found.isEmpty()
+                        || found.getFirst().length() > maxBytes
+                        || !blocks.isCached(found.getFirst())
+                ? ByteBuffer.allocate(0)
+                : read(found.getFirst(), offset, limit, maxBytes);
+    }
+
+    private ByteBuffer read(Block block, long offset, long limit, int maxBytes) throws IOException {
+        int window = blocks.windows().enter(prefix, offset, block);
+        if (window > 0) {
+            readAhead(block, limit, window);
         }
-        Block block = found.getFirst();
-        readAhead(block, limit, blocks.enter(prefix, offset, block));
         ByteBuffer batches = within(blocks.get(block), offset, limit, maxBytes);
+        blocks.windows().delivered(prefix, block, window);
         if (batches.limit() == block.length()) {
             blocks.consumed(block);
         }
         return batches.slice();
     }
 
-    private void readAhead(Block current, long limit, int count) {
+    private void readAhead(Block current, long limit, int window) {
         try {
-            List<Block> ahead = find(current.endOffset(), ANY_TIME, count);
+            List<Block> ahead = find(current.endOffset(), ANY_TIME, window + OBJECT_BLOCKS);
             ahead.removeIf(it -> it.baseOffset() >= limit);
-            blocks.readAhead(ahead);
+            blocks.readAhead(ahead, window);
         } catch (IOException e) {
             LOG.debug(
                     "Cannot read ahead in {}; the reader learns why when it gets there", prefix, e);
@@ -190,7 +218,7 @@ record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blo
                                 .put(batches.duplicate())
                                 .put(tail.toByteArray())
                                 .flip();
-        splice.kept.addAll(files.writeData(prefix, epoch, content));
+        splice.kept.addAll(files.writeData(new ObjectFiles.Place(prefix, epoch, version), content));
         splice.kept.sort(Comparator.comparingLong(IndexEntry::endOffset));
         return splice.write(epoch);
     }
@@ -256,7 +284,10 @@ record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blo
                 dropped.add(log.prefix + log.manifest.name());
             }
             return new RemoteLog.Revision(
-                    log.files.writeManifest(log.prefix, epoch, kept), dropped, droppedUnreadPage);
+                    log.files.writeManifest(
+                            new ObjectFiles.Place(log.prefix, epoch, log.version), kept),
+                    dropped,
+                    droppedUnreadPage);
         }
     }
 
@@ -302,7 +333,7 @@ record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blo
         for (IndexEntry entry : files.downloadIndex(index)) {
             if (entry.isPage()) {
                 forEachKey(entry.key(), visitor);
-            } else {
+            } else if (entry.endOffset() > start) {
                 visitor.accept(entry.key());
             }
         }
@@ -319,7 +350,7 @@ record ObjectLog(String prefix, Manifest manifest, ObjectFiles files, Blocks blo
             for (IndexEntry entry : files.downloadIndex(key)) {
                 if (entry.isPage()) {
                     count += checkIndex(entry.key(), problems);
-                } else {
+                } else if (entry.endOffset() > start) {
                     checkData(entry, problems);
                     count++;
                 }

@@ -8,8 +8,8 @@ package io.mortise.storage.tiered;
  *
  * @param blockBytes the unit of downloads and checksums, unless one batch is larger
  * @param pageObjects the number of data objects in a page of the index
- * @param memoryBytes the size of the blocks in memory; downloads in progress take half as much
- *     again
+ * @param memoryBytes the size of the blocks in memory; loads that readers wait for take up to as
+ *     much again
  */
 public record TierSizes(int objectBytes, int blockBytes, int pageObjects, int memoryBytes) {
     static TierSizes defaults() {

@@ -7,6 +7,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.storage.StorageContext;
 import io.mortise.spi.tiered.Manifest;
+import io.mortise.spi.tiered.ObjectInspector;
 import io.mortise.spi.tiered.RemoteLog;
 import io.mortise.spi.tiered.Tier;
 import io.mortise.spi.tiered.TierProvider;
@@ -33,19 +34,30 @@ public final class TieredStorageProvider implements TierProvider {
             throw new IllegalArgumentException("cacheBytes must not be negative");
         }
         var disk = new DiskCache(context.files(), cacheBytes);
+        var files = new ObjectFiles(store, context, sizes);
         return new OpenTier(
-                new ObjectFiles(store, context, sizes),
+                files,
+                new StoredObjects(store, files, context.scheduler()),
                 new Blocks(store, disk, context, sizes),
                 sizes.objectBytes(),
                 context.scheduler().repeat(disk::shrink, TimeUnit.SECONDS.toNanos(1)));
     }
 
     private record OpenTier(
-            ObjectFiles files, Blocks blocks, int objectBytes, Registration shrinking)
+            ObjectFiles files,
+            ObjectInspector inspector,
+            Blocks blocks,
+            int objectBytes,
+            Registration shrinking)
             implements Tier {
         @Override
         public RemoteLog log(String prefix, Manifest manifest) {
-            return new ObjectLog(prefix, manifest, files, blocks);
+            return log(prefix, manifest, 0, 0);
+        }
+
+        @Override
+        public RemoteLog log(String prefix, Manifest manifest, long start, long version) {
+            return new ObjectLog(prefix, manifest, start, version, files, blocks);
         }
 
         @Override

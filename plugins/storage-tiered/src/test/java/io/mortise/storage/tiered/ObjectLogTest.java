@@ -19,16 +19,20 @@ import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.TestStorageContext;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.tiered.Manifest;
+import io.mortise.spi.tiered.ObjectName;
 import io.mortise.spi.tiered.RemoteLog;
 import io.mortise.spi.tiered.Tier;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,12 +47,19 @@ class ObjectLogTest {
     private static final String PREFIX = "logs/t/0/";
     private static final TierSizes SMALL = new TierSizes(2_000, 500, 3, 4_000);
 
+    /** Objects of eight blocks, and memory for 50, as with a heap of 512 MB. */
+    private static final TierSizes ROOMY = new TierSizes(3_864, 500, 3, 40_000);
+
+    private final AtomicInteger downloadedBytes = new AtomicInteger();
     private final AtomicInteger downloads = new AtomicInteger();
     private final MemoryObjectStore store =
             new MemoryObjectStore() {
                 @Override
                 public byte[] read(String key, long position, int maxLength) throws IOException {
-                    downloads.addAndGet(maxLength <= SMALL.blockBytes() ? 1 : 0);
+                    if (requireNonNull(ObjectName.parse(key)).kind() == ObjectName.Kind.DATA) {
+                        downloads.incrementAndGet();
+                        downloadedBytes.addAndGet(maxLength);
+                    }
                     return super.read(key, position, maxLength);
                 }
             };
@@ -159,11 +170,46 @@ class ObjectLogTest {
     void tenReadersDownloadEachBlockOnce() throws IOException {
         RemoteLog log = filled(open(200), 300);
         log.check(problem -> assertThat(problem).isEmpty());
-        int blocks = downloads.getAndSet(0);
+        downloadedBytes.set(0);
         for (int reader = 0; reader < 10; reader++) {
             assertThat(read(log, 0, 300)).hasSize(300);
         }
-        assertThat(downloads).hasValue(blocks);
+        assertThat(downloadedBytes).hasValue((int) manifest.bytes());
+    }
+
+    @Test
+    void aSequentialReaderNeedsAboutOneRequestForEachObject() throws IOException {
+        RemoteLog log = filled(new TieredStorageProvider(ROOMY).open(context(0), store), 2_400);
+        assertThat(read(log, 0, 2_400)).hasSize(2_400);
+        assertThat(downloadedBytes).hasValue((int) manifest.bytes());
+        assertThat(downloads).hasValueLessThan((int) (manifest.bytes() / ROOMY.objectBytes()) + 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "8, 50", "80, 0", "80, 5", "80, 50", "80, 500"})
+    void aReaderOfManyPartitionsDownloadsThemOnceWithoutADiskCache(
+            int partitions, int millisPerBlock) throws IOException {
+        Tier tier = new TieredStorageProvider(ROOMY).open(context(0), store);
+        Map<RemoteLog, Long> positions = new LinkedHashMap<>();
+        for (int i = 0; i < partitions; i++) {
+            String prefix = "logs/t/" + i + "/";
+            manifest =
+                    tier.log(prefix, Manifest.NONE)
+                            .replace(0, 120, batches(range(0, 120)), 1)
+                            .manifest();
+            positions.put(tier.log(prefix, manifest), 0L);
+        }
+        while (!positions.isEmpty()) {
+            for (var position : positions.entrySet()) {
+                ByteBuffer block =
+                        position.getKey().read(position.getValue(), 120, Integer.MAX_VALUE);
+                position.setValue(
+                        position.getValue() + block.remaining() / (BatchHeader.SIZE + 100));
+                scheduler.advanceNanos(TimeUnit.MILLISECONDS.toNanos(millisPerBlock));
+            }
+            positions.values().removeIf(it -> it == 120);
+        }
+        assertThat(downloadedBytes).hasValue((int) (partitions * manifest.bytes()));
     }
 
     @Test
@@ -231,8 +277,7 @@ class ObjectLogTest {
         manifest =
                 new ObjectFiles(generated, context(0), sizes)
                         .writeManifest(
-                                PREFIX,
-                                1,
+                                new ObjectFiles.Place(PREFIX, 1, 0),
                                 LongStream.range(0, 4_096)
                                         .mapToObj(
                                                 it ->

@@ -18,6 +18,8 @@ import java.util.Set;
  * @param libraries the drivers and archives in the folders of plugins
  * @param followedVersion the version of the metadata that the plugins reflect
  * @param remoteEpoch the epoch of the cluster's claim that the node sees in its object store, or 0
+ * @param remoteClaimed true if a node has claimed that store since the members were last all
+ *     stopped
  */
 public record NodeInventory(
         @Nullable String topics,
@@ -26,9 +28,10 @@ public record NodeInventory(
         Set<String> libraries,
         List<Plugin> plugins,
         long followedVersion,
-        long remoteEpoch) {
+        long remoteEpoch,
+        boolean remoteClaimed) {
     public static final NodeInventory UNKNOWN =
-            new NodeInventory(null, null, List.of(), Set.of(), List.of(), Long.MAX_VALUE, 0);
+            new NodeInventory(null, null, List.of(), Set.of(), List.of(), Long.MAX_VALUE, 0, false);
 
     /** The state of a plugin on one node, with the reason of a failure. */
     public record Plugin(String id, String version, String state, @Nullable String reason) {}

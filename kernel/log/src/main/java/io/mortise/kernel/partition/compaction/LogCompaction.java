@@ -54,6 +54,12 @@ public final class LogCompaction {
     private long requiredEnd = -1;
 
     /**
+     * True if the compacted range may have tombstones without a horizon, which were kept for the
+     * object store.
+     */
+    private boolean keptTombstones;
+
+    /**
      * The open log whose compaction failed. Compaction is not retried until the log is reopened.
      */
     private @Nullable LogStorage failed;
@@ -87,13 +93,14 @@ public final class LogCompaction {
             file.delete();
             found = null;
         }
+        keptTombstones = found != null && log.info().isTiered();
         point = found == null ? CompactionPoint.none(storage.startOffset()) : found;
     }
 
     /**
      * Has this replica compacted as far as any other one may have been at the first call. Those may
-     * have dropped tombstones before the topic was tiered, so an upload of the deleted values would
-     * revive them.
+     * have dropped tombstones while the store had no records, so an upload of the deleted values
+     * would revive them.
      *
      * @return true when that is done
      */
@@ -123,6 +130,16 @@ public final class LogCompaction {
         return now.end() >= requiredEnd;
     }
 
+    /** Has the next {@link #catchUp} count as the first. */
+    public synchronized void restartCatchUp() {
+        requiredEnd = -1;
+    }
+
+    /** The object store may have the values that a local tombstone deletes. */
+    private boolean keepsTombstones() {
+        return log.info().isTiered() && !log.info().remoteRoot().isLocalOnly();
+    }
+
     private static long firstTimestamp(LogSlice slice) throws IOException {
         var first = SliceBytes.of(slice.parts().getFirst());
         return BatchHeader.maxTimestamp(first, first.position());
@@ -130,7 +147,7 @@ public final class LogCompaction {
 
     /** Returns the plan of the compaction that is due, or null if none is. */
     public synchronized @Nullable CompactionPlan due(long nowMillis) {
-        if (!log.info().isTiered()) {
+        if (!keepsTombstones()) {
             requiredEnd = -1;
         }
         CompactionSettings settings = log.info().settings().compact();
@@ -150,7 +167,8 @@ public final class LogCompaction {
             if (now.end() < requiredEnd && requiredEnd <= stable) {
                 return new CompactionPlan(now.end(), Math.max(plan.end(), requiredEnd), 1);
             }
-            return due(plan, now, settings, storage, nowMillis) ? plan : null;
+            boolean released = keptTombstones && !keepsTombstones() && now.end() > now.start();
+            return released || due(plan, now, settings, storage, nowMillis) ? plan : null;
         } catch (IOException | RuntimeException e) {
             onFailure(storage, now.start(), e);
             return null;
@@ -204,14 +222,12 @@ public final class LogCompaction {
         try {
             var keys = new KeyOffsets(context.options().compactionMapBytes());
             var run = new CompactionRun(log, control, trimming, storage, context, keys, nowMillis);
-            // The object store may have the values that a local tombstone deletes.
+            boolean keeps = keepsTombstones();
             CompactionPoint reached =
                     run.compact(
                             known,
-                            log.info().isTiered()
-                                    ? BatchFilter.KEEP_TOMBSTONES
-                                    : settings.deleteRetentionMillis());
-            done(reached);
+                            keeps ? BatchFilter.KEEP_TOMBSTONES : settings.deleteRetentionMillis());
+            done(reached, keeps);
             long graceMillis = Math.min(settings.maxLagMillis(), MAX_CACHE_GRACE_MILLIS);
             context.scheduler()
                     .schedule(
@@ -225,7 +241,8 @@ public final class LogCompaction {
         return true;
     }
 
-    private synchronized void done(CompactionPoint reached) throws IOException {
+    private synchronized void done(CompactionPoint reached, boolean kept) throws IOException {
+        keptTombstones = kept;
         point = reached;
         file.write(reached.encode());
         context.metrics().compactions.add(1);

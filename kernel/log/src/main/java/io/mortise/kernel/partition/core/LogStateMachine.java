@@ -288,7 +288,12 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Returns the leader epoch of an offset, or 0 if it is unknown. */
     public int epochAt(long offset) {
-        return locked(() -> Math.max(0, state.epochAt(offset)));
+        return Math.max(0, knownEpochAt(offset));
+    }
+
+    /** Returns -1 for an offset below all known epochs. */
+    public int knownEpochAt(long offset) {
+        return locked(() -> state.epochAt(offset));
     }
 
     public EpochEnd endOf(int epoch) {

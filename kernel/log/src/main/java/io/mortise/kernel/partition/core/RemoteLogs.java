@@ -6,12 +6,16 @@ package io.mortise.kernel.partition.core;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.LogId;
+import io.mortise.spi.Registration;
 import io.mortise.spi.tiered.RemoteLog;
 
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 
-/** The object store, as the partitions of a node use it. Thread-safe; the methods do not block. */
+/**
+ * The object store, as the partitions of a node use it. Thread-safe; only {@link #reserveLargeRead}
+ * blocks.
+ */
 public interface RemoteLogs {
     /**
      * Returns the version of a log that a root names.
@@ -22,6 +26,12 @@ public interface RemoteLogs {
 
     /** Makes the start offset of a single node's tiered log durable, in its root. */
     CompletionStage<?> commitStart(LogId id, long offset);
+
+    /**
+     * Waits for the memory to read a block that is larger than readers expect. The result may be
+     * closed more than once.
+     */
+    Registration reserveLargeRead(long bytes) throws IOException;
 
     /** Reports a failed read to the operator. */
     void readFailed(PartitionInfo log, IOException cause);

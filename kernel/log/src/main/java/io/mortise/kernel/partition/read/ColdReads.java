@@ -9,23 +9,31 @@ import io.mortise.kernel.partition.engine.ContiguousAppends;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.Registration;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogExtent;
-import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.tiered.RemoteLog;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.List;
 
 /**
  * Reads the part of a partition that is only in the object store. Thread-safe; the methods block.
  */
 final class ColdReads {
+    private static final Logger LOG = LoggerFactory.getLogger(ColdReads.class);
+
+    /** Readers account for a block of this size themselves. */
+    private static final int USUAL_BLOCK_BYTES = 2 << 20;
+
+    /** A read adds cached blocks to its first one up to this size. */
+    private static final int MAX_READ_BYTES = 8 << 20;
+
     private interface Query<T extends @Nullable Object> {
         T run(RemoteLog remote, RemoteRoot root) throws IOException;
     }
@@ -44,22 +52,49 @@ final class ColdReads {
      * @param limit above {@code offset}, and at most the local start offset
      * @throws RefusedException with the refusal to pass to the reader
      */
-    LogSlice read(long offset, long limit, int maxBytes) {
-        return new Slice(
-                run(
-                        offset,
-                        (remote, root) -> {
-                            requireInStore(root, offset, limit);
-                            ByteBuffer batches = remote.read(offset, limit, maxBytes);
-                            long gapEnd =
-                                    Math.min(
-                                            Math.min(limit, root.end()),
-                                            offset + Integer.MAX_VALUE);
-                            return batches.hasRemaining()
-                                    ? batches
-                                    : ContiguousAppends.withoutRecords(
-                                            offset, gapEnd, log.epochAt(offset));
-                        }));
+    ColdBatches read(long offset, long limit, int maxBytes) {
+        return run(
+                offset,
+                (remote, root) -> {
+                    requireInStore(root, offset, limit);
+                    LogExtent block = remote.findBlock(offset, Long.MIN_VALUE);
+                    Registration reservation =
+                            block != null && block.sizeBytes() > USUAL_BLOCK_BYTES
+                                    ? context.remoteLogs().reserveLargeRead(block.sizeBytes())
+                                    : () -> {};
+                    var batches = new ColdBatches(context.memory().allocator(), reservation);
+                    try {
+                        ByteBuffer first = remote.read(offset, limit, maxBytes);
+                        long gapEnd =
+                                Math.min(Math.min(limit, root.end()), offset + Integer.MAX_VALUE);
+                        batches.add(
+                                first.hasRemaining()
+                                        ? first
+                                        : ContiguousAppends.withoutRecords(
+                                                offset, gapEnd, log.epochAt(offset)));
+                        addCached(remote, batches, limit, Math.min(maxBytes, MAX_READ_BYTES));
+                        return batches;
+                    } catch (IOException | RuntimeException | Error e) {
+                        batches.close();
+                        throw e;
+                    }
+                });
+    }
+
+    private void addCached(RemoteLog remote, ColdBatches batches, long limit, int maxBytes) {
+        try {
+            while (batches.nextOffset() < limit && batches.sizeInBytes() < maxBytes) {
+                ByteBuffer more =
+                        remote.readCached(
+                                batches.nextOffset(), limit, maxBytes - batches.sizeInBytes());
+                if (!more.hasRemaining()) {
+                    return;
+                }
+                batches.add(more);
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot extend a read of {}; its reader learns why at the next one", log, e);
+        }
     }
 
     private void requireInStore(RemoteRoot root, long offset, long limit)
@@ -108,34 +143,5 @@ final class ColdReads {
                 }
             }
         }
-    }
-
-    private record Slice(ByteBuffer batches) implements LogSlice {
-        @Override
-        public long baseOffset() {
-            return BatchHeader.baseOffset(batches, batches.position());
-        }
-
-        @Override
-        public long nextOffset() {
-            int last = batches.position();
-            for (int at = last; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
-                last = at;
-            }
-            return BatchHeader.lastOffset(batches, last) + 1;
-        }
-
-        @Override
-        public int sizeInBytes() {
-            return batches.remaining();
-        }
-
-        @Override
-        public List<LogSlice.Part> parts() {
-            return List.of(new LogSlice.Memory(batches));
-        }
-
-        @Override
-        public void close() {}
     }
 }

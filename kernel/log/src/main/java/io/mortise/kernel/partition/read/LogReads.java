@@ -107,7 +107,15 @@ public final class LogReads {
             ReadCallback callback,
             @Nullable FetchedBatches batches,
             @Nullable Refusal refusal) {
-        boolean told = ForeignExecutors.on(executor, () -> callback.completed(batches, refusal));
+        boolean told =
+                ForeignExecutors.on(
+                        executor,
+                        () -> {
+                            if (batches instanceof ColdBatches fromStore) {
+                                fromStore.handedOver();
+                            }
+                            callback.completed(batches, refusal);
+                        });
         if (!told && batches != null) {
             // The executor has shut down, so the callback will never release the batches.
             batches.close();
@@ -144,8 +152,7 @@ public final class LogReads {
         long limit = log.visibleEnd(visibility);
         long coldEnd = Math.min(limit, log.info().coldEnd());
         if (offset < coldEnd) {
-            return new StoredBatches(
-                    cold.read(offset, coldEnd, maxBytes), context.memory().allocator());
+            return cold.read(offset, coldEnd, maxBytes);
         }
         try {
             if (offset > storage.endOffset()) {

@@ -9,6 +9,8 @@ import io.mortise.spi.storage.LogConfig;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The topic settings that a partition uses.
  *
@@ -45,6 +47,9 @@ public record PartitionSettings(
 
     /** The largest message size that a topic can be configured with. */
     private static final int MAX_BYTES = 100 << 20;
+
+    /** A timestamp that is further ahead does not keep records on the local disk. */
+    private static final long MAX_LOCAL_FUTURE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     public static PartitionSettings of(Topic topic) {
         String cleanup = topic.config("cleanup.policy");
@@ -104,7 +109,7 @@ public record PartitionSettings(
                 maxBatchBytes,
                 maxPayloadBytes,
                 logAppendTime,
-                timestampAfterMaxMillis,
+                Math.min(timestampAfterMaxMillis, MAX_LOCAL_FUTURE_MILLIS),
                 tier.localRetentionMillis(),
                 tier.localRetentionBytes(),
                 -1,

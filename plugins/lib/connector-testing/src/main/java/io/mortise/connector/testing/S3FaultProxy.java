@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * An HTTP proxy on loopback that adds latency, errors and lost answers, and records the requests.
  */
 public final class S3FaultProxy implements AutoCloseable {
+    private static final String EXPECT = "Expect: 100-continue\r\n";
     private static final Pattern LENGTH = Pattern.compile("(?im)^content-length: *(\\d+)");
 
     private final ServerSocket server = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
@@ -104,6 +105,11 @@ public final class S3FaultProxy implements AutoCloseable {
         try (client) {
             var in = new BufferedInputStream(client.getInputStream());
             String head = readHead(in);
+            if (head.contains(EXPECT)) { // The SDK would wait for 3 s before it sends a large body.
+                client.getOutputStream()
+                        .write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
+                head = head.replace(EXPECT, "");
+            }
             Matcher length = LENGTH.matcher(head);
             byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
             requests.add(head);

@@ -453,7 +453,7 @@ final class ApplyTest {
     void exportHasReferencesAndGivesTheSameExportOnAnEmptyBroker(@TempDir Path other)
             throws Exception {
         tenant = "trip";
-        run("apply", EVERYTHING + TopologyApplyTest.TENANT + TopologyApplyTest.TOPOLOGY).ok();
+        run("apply", EVERYTHING + TenantFixture.TENANT + TenantFixture.TOPOLOGY).ok();
         String export = export();
         Path file = broker.file(export);
         Map<String, String> secrets =

@@ -1,0 +1,96 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.manifest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What an export contains, and how it applies. */
+final class ExportTest extends TenantFixture {
+    @Test
+    void argumentsOfAClientKeepTheirTypesThroughAnExport() throws Exception {
+        createTenant("types", "");
+        Map<String, Object> arguments =
+                new HashMap<>(
+                        Map.of(
+                                "int",
+                                7,
+                                "long",
+                                Long.MIN_VALUE,
+                                "flag",
+                                false,
+                                "real",
+                                1e21,
+                                "texts",
+                                List.of("7", "true", "1e3", "null", "", "010"),
+                                "table",
+                                Map.of("b", List.of(1.5f, (short) 2), "a", Map.of()),
+                                "time",
+                                Date.from(Instant.ofEpochSecond(5)),
+                                "price",
+                                new BigDecimal("1.50"),
+                                "bytes",
+                                new byte[] {-1, 0},
+                                "nan",
+                                Double.NaN));
+        arguments.put("void", null);
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("q", true, false, false, arguments);
+            channel.queueBind("q", "amq.headers", "", arguments);
+        }
+        String export = export();
+        JsonNode exported = new YAMLMapper().readTree(export);
+
+        assertThat(exported.at("/queues/0/arguments"))
+                .isEqualTo(exported.at("/bindings/0/arguments"))
+                .isEqualTo(
+                        JSON.readTree(
+                                """
+                                {"int": 7, "long": -9223372036854775808, "flag": false, "real": 1e21, "void": null,
+                                 "texts": ["7", "true", "1e3", "null", "", "010"], "table": {"a": {}, "b": [1.5, 2]},
+                                 "time": {"$timestamp": 5}, "price": {"$decimal": "1.50"}, "bytes": {"$binary": "/wA="},
+                                 "nan": {"$double": "NaN"}}
+                                """));
+        String apply = "apply --prune --delete-data " + broker.file(export);
+        Map<String, String> secrets = Map.of("PASSWORD_APP_TYPES", "secret");
+        assertThat(broker.run(secrets, apply).ok()).isEqualTo(NO_CHANGES);
+        // The client's binding has other widths of numbers than the file's.
+        assertThat(run("apply --prune", "bindings: []").ok()).endsWith("1 change applied\n");
+        assertThat(export()).contains("bindings: []");
+        run("apply --prune --delete-data", "queues: []").ok();
+        assertThat(broker.run(secrets, apply).ok()).endsWith("2 changes applied\n");
+        assertThat(export()).isEqualTo(export);
+    }
+
+    @Test
+    void exportThatIsCutOffAtAnyLineIsRefused() throws IOException {
+        createTenant("truncated", "topics: [{name: ledger, configs: {retention.ms: -1}}]\n");
+        String export = export();
+        Map<String, String> secrets = Map.of("PASSWORD_APP_TRUNCATED", "secret");
+
+        for (int end = export.indexOf('\n');
+                end < export.length() - 1;
+                end = export.indexOf('\n', end + 1)) {
+            Path cut = broker.file(export.substring(0, end + 1));
+
+            assertThat(broker.run(secrets, "apply " + cut).exits(2).err()).contains("is cut off");
+        }
+        assertThat(broker.run(secrets, "apply " + broker.file(export)).ok()).isEqualTo(NO_CHANGES);
+    }
+}

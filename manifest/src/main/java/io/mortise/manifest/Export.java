@@ -80,6 +80,7 @@ public final class Export {
         if (document.path(TenantKind.INSTANCE.section()).isEmpty()) {
             document.remove(TenantKind.INSTANCE.section());
         }
+        warnings.addAll(Omissions.of(scope, tenant != null, prefix));
         return new Export(document, List.copyOf(warnings));
     }
 

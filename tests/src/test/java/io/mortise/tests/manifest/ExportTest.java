@@ -4,17 +4,26 @@ package io.mortise.tests.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import io.mortise.manifest.client.HttpAdminApi;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -92,5 +101,78 @@ final class ExportTest extends TenantFixture {
             assertThat(broker.run(secrets, "apply " + cut).exits(2).err()).contains("is cut off");
         }
         assertThat(broker.run(secrets, "apply " + broker.file(export)).ok()).isEqualTo(NO_CHANGES);
+    }
+
+    @Test
+    void exportNamesTheSettingsOfAVirtualHostThatItOmits() throws Exception {
+        tenant = "prod";
+        putWithRabbitMqApi("/vhosts/prod", "{}");
+        assertThat(export())
+                .contains("# this export omits the declaration of the AMQP virtual host")
+                .doesNotContain("permissions", "limits");
+
+        putWithRabbitMqApi(
+                "/topic-permissions/prod/ada",
+                "{'exchange': 'events', 'write': '^eu', 'read': '^eu'}");
+        putWithRabbitMqApi("/vhost-limits/prod/max-queues", "{'value': 5}");
+        putWithRabbitMqApi("/user-limits/ada/max-channels", "{'value': 5}");
+
+        assertThat(broker.run("export --tenant prod").exits(0).err())
+                .contains("topic permissions", "limits of the AMQP virtual host")
+                .doesNotContain("other tenants", "limits of users");
+        assertThat(broker.run("export").exits(0).err())
+                .contains("other tenants", "prod", "limits of users")
+                .doesNotContain("topic permissions");
+    }
+
+    @Test
+    void exportNamesBansOrSaysThatItCannotListThem() throws IOException {
+        createTenant("banning", "");
+        assertThat(broker.run("export --tenant banning").exits(0).err()).isEmpty();
+
+        try (HttpAdminApi owner = broker.ownerApi()) {
+            owner.send("PUT", "/bans/client/stolen?tenant=banning", null);
+        }
+
+        assertThat(export()).contains("omits the bans");
+        assertThat(runAs("app@$T", "export").exits(0).err())
+                .contains("omits any bans")
+                .doesNotContain("protocols");
+    }
+
+    @Test
+    void exportWithAPrefixNamesTheDenialsOutsideIt() throws IOException {
+        createTenant("part", "");
+        run(
+                        "apply",
+"""
+users: [{name: a-web@$T, password: p, groups: [guests, a-apps]}]
+rules:
+  - {effect: deny, principal: 'User:*', pattern: t}
+  - {effect: deny, principal: 'Group:guests', pattern: t}
+  - {effect: deny, principal: 'Group:a-apps', pattern: t}
+  - {effect: deny, principal: 'Group:unrelated', pattern: t}
+""")
+                .ok();
+
+        assertThat(broker.run("export --tenant part --prefix a-").exits(0).err())
+                .contains("denials for User:*", "denials for Group:guests", "the isolation")
+                .doesNotContain("a-apps", "unrelated");
+    }
+
+    private static void putWithRabbitMqApi(String path, String body) throws Exception {
+        String login = Base64.getEncoder().encodeToString("ada:secret".getBytes(UTF_8));
+        URI uri = URI.create("http://127.0.0.1:" + broker.port("amqp-management") + "/api" + path);
+        HttpRequest request =
+                HttpRequest.newBuilder(uri)
+                        .header("Authorization", "Basic " + login)
+                        .header("Content-Type", "application/json")
+                        .PUT(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                        .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> response =
+                    client.send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+        }
     }
 }

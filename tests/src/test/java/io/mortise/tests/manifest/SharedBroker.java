@@ -3,6 +3,8 @@
 package io.mortise.tests.manifest;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.manifest.client.HttpAdminApi;
+import io.mortise.manifest.client.Login;
 import io.mortise.tests.login.QuickPasswords;
 
 import java.io.IOException;
@@ -64,6 +66,15 @@ final class SharedBroker implements AutoCloseable {
 
     String token() throws IOException {
         return Files.readString(folder.resolve("data/admin.token"));
+    }
+
+    /** Opens a client that logs in with the admin token. */
+    HttpAdminApi ownerApi() throws IOException {
+        return new HttpAdminApi(
+                "http://127.0.0.1:" + port("admin"),
+                null,
+                Login.token(token().strip()),
+                HttpAdminApi.USUAL_TIMEOUT);
     }
 
     @Override

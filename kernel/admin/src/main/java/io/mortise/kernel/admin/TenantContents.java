@@ -9,9 +9,12 @@ import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ProtocolExchanges;
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -67,6 +70,18 @@ public final class TenantContents {
     void removeRemainingState(TenantId tenant) {
         retained.deleteAll(tenant);
         protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(tenant));
+    }
+
+    /** Names the permissions and limits that the running protocols store for a tenant. Blocks. */
+    List<String> restrictions(TenantId tenant) {
+        List<String> kinds = new ArrayList<>();
+        Map<String, TenantRestrictions> reporting = protocols.with(TenantRestrictions.class);
+        reporting.values().forEach(it -> kinds.addAll(it.restrictions(tenant)));
+        // A plugin of an earlier release stores settings, but does not report them.
+        protocols.with(TenantSettings.class).keySet().stream()
+                .filter(it -> !reporting.containsKey(it))
+                .forEach(it -> kinds.add("any permissions and limits of the protocol " + it));
+        return kinds;
     }
 
     /** Counts all contents. Blocks. */

@@ -120,6 +120,7 @@ public final class TenantRoutes {
         Map<String, @Nullable Object> row = row(id);
         row.putAll(contents.count(metadata.image(), id));
         row.put("quotas", quotas(id));
+        row.put("restrictions", contents.restrictions(id));
         return row;
     }
 

@@ -2147,6 +2147,10 @@ paths:
                   groups: {type: integer, description: The number of consumer groups}
                   exchanges: {type: integer, description: 'The number of exchanges, excluding the predeclared ones'}
                   policies: {type: integer}
+                  restrictions:
+                    type: array
+                    items: {type: string}
+                    description: The kinds of permissions and limits that running protocol plugins store for the tenant, as text for people. Manifests cannot declare them
                   quotas:
                     type: object
                     required: [publish.bytes.per.second, consume.bytes.per.second, connections, partitions, stored.bytes]

@@ -35,6 +35,7 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolExchanges;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolTopology;
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.protocol.TopologyObject;
@@ -44,6 +45,7 @@ import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,8 @@ final class AmqpServer
                 ProtocolTopology,
                 TopicNaming,
                 DiskLimit,
-                TenantSettings {
+                TenantSettings,
+                TenantRestrictions {
     private final ProtocolContext context;
     private final AmqpSettings settings;
     private final Counters counters;
@@ -195,6 +198,26 @@ final class AmqpServer
     @Override
     public boolean delete(Actor actor, TopologyObject object) {
         return topology.delete(actor, object);
+    }
+
+    @Override
+    public List<String> restrictions(TenantId tenant) {
+        List<String> kinds = new ArrayList<>();
+        if (hosts.isDeclared(tenant)) {
+            kinds.add("the declaration of the AMQP virtual host");
+        }
+        if (hosts.hasTopicPermissions(tenant)) {
+            kinds.add("AMQP's topic permissions");
+        }
+        Limits limits = usage.limits();
+        if (!limits.of(Limits.Subject.VIRTUAL_HOST, VirtualHosts.name(tenant)).isEmpty()) {
+            kinds.add("the limits of the AMQP virtual host");
+        }
+        if (context.accessControl().users().all(tenant).stream()
+                .anyMatch(it -> !limits.of(Limits.Subject.USER, it.name()).isEmpty())) {
+            kinds.add("AMQP's limits of users");
+        }
+        return kinds;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolTransactions;
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
 
@@ -35,7 +36,8 @@ final class KafkaServer
                 ConsumerGroupChanges,
                 ProtocolTransactions,
                 TopicNaming,
-                TenantSettings {
+                TenantSettings,
+                TenantRestrictions {
 
     private final GroupCoordinators groups;
     private final TransactionCoordinators transactions;
@@ -125,6 +127,13 @@ final class KafkaServer
     @Override
     public Map<String, String> namesOf(Topic topic) {
         return Map.of("topic", topic.name());
+    }
+
+    @Override
+    public List<String> restrictions(TenantId tenant) {
+        return listener.quotas().all().keySet().stream().anyMatch(it -> it.tenant().equals(tenant))
+                ? List.of("Kafka's client quotas")
+                : List.of();
     }
 
     @Override

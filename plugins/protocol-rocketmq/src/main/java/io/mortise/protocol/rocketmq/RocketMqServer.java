@@ -20,16 +20,19 @@ import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** A running instance of the plugin, which owns the listeners and client connections. */
-final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming, TenantSettings {
+final class RocketMqServer
+        implements Protocol, ConsumerGroupChanges, TopicNaming, TenantSettings, TenantRestrictions {
     private static final int DEFAULT_PORT = 9876;
 
     /** Clients with {@code vipChannelEnabled} connect two ports below the broker's address. */
@@ -74,6 +77,19 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
             parts.close();
             throw refused;
         }
+    }
+
+    @Override
+    public List<String> restrictions(TenantId tenant) {
+        List<String> kinds = new ArrayList<>();
+        if (services.catalog().restrictsAnyTopic(tenant)) {
+            kinds.add("RocketMQ's topic permissions");
+        }
+        if (services.groups().all(tenant).values().stream()
+                .anyMatch(it -> !it.consumeEnable() || !it.consumeBroadcastEnable())) {
+            kinds.add("RocketMQ's settings that disable consumer groups");
+        }
+        return kinds;
     }
 
     @Override

@@ -92,6 +92,13 @@ public final class Catalog implements Registration {
         };
     }
 
+    /** Returns true if the {@code perm} of one of a tenant's topics forbids reading or sending. */
+    public boolean restrictsAnyTopic(TenantId tenant) {
+        int both = TopicSettings.READABLE | TopicSettings.WRITABLE;
+        return topics.all(tenant).stream()
+                .anyMatch(it -> (settings(it).permission() & both) != both);
+    }
+
     private static @Nullable Topic visible(@Nullable Topic topic) {
         return topic == null || topic.internal() ? null : topic;
     }

@@ -200,6 +200,17 @@ public final class VirtualHosts implements AutoCloseable {
         return access.isIsolated(tenant);
     }
 
+    /** Returns true if the tenant's virtual host was declared through this plugin. */
+    public boolean isDeclared(TenantId tenant) {
+        return declared().contains(tenant);
+    }
+
+    /** Returns true if the tenant has a topic permission. Does not create its virtual host. */
+    public boolean hasTopicPermissions(TenantId tenant) {
+        VirtualHost host = hosts.get(tenant);
+        return host != null && !host.topicPermissions().all().isEmpty();
+    }
+
     /** Returns the tenants of the virtual hosts that were declared through this plugin. */
     Set<TenantId> declared() {
         return declared.all().keySet();

@@ -99,8 +99,12 @@ public final class MetadataUsers implements UserStore {
 
     @Override
     public CompletionStage<Void> put(StoredUser user) {
-        return metadata.change(
-                image -> change(image, user.tenant(), user.name(), record(image, user)));
+        return metadata.change(putting(user));
+    }
+
+    /** Returns the decision of {@link #put}. */
+    Metadata.Decision<Void> putting(StoredUser user) {
+        return image -> change(image, user.tenant(), user.name(), record(image, user));
     }
 
     @Override

@@ -16,7 +16,6 @@ import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.StoredCredential;
-import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ public final class UsersImport {
     private static final int MAX_LOGGED_PER_KIND = 100;
 
     private final Metadata metadata;
-    private final UserStore users;
+    private final MetadataUsers users;
     private final AccessRules rules;
     private final BrokerSecurity security;
 
@@ -97,14 +97,11 @@ public final class UsersImport {
         var differences = new UsersFileDifferences(file, before, security, administrator);
         // Adding comes first, because a broker without any user or rule allows everything.
         addAndLog(file);
-        file.users().forEach(user -> assignGroups(user, user.groups()));
         List<StoredUser> changed = new ArrayList<>();
         for (NewUser user : file.users()) {
             StoredUser stored = find(before, user);
             Match match = stored == null ? Match.SAME : differences.compare(user, stored);
-            if (match != Match.SAME) {
-                Stages.join(users.put(stored(user)));
-            }
+            store(user, match == Match.SAME ? null : users.putting(stored(user)), user.groups());
             if (match == Match.DIFFERENT) {
                 changed.add(stored);
             }
@@ -115,7 +112,10 @@ public final class UsersImport {
                 user -> Stages.join(users.update(user.tenant(), user.name(), _ -> null)));
         log("Removed {}, which is not in users.yaml", extraUsers, UsersImport::describe);
         List<AccessRule> extraRules = differences.extraRules();
-        extraRules.forEach(rule -> Stages.join(rules.change(List.of(rule), List.of())));
+        // Denials go last, so that no rule that they limit outlasts them.
+        extraRules.stream()
+                .sorted(Comparator.comparing(UsersImport::denies))
+                .forEach(rule -> Stages.join(rules.change(List.of(rule), List.of())));
         log("Removed {}, which is not in users.yaml", extraRules, UsersImport::describe);
     }
 
@@ -147,9 +147,26 @@ public final class UsersImport {
                 .id();
     }
 
-    private void assignGroups(NewUser user, Set<String> groups) {
-        if (!groups.equals(storedGroups(user))) {
-            Stages.join(security.memberships().assign(principal(user), groups));
+    /**
+     * Stores a user's credential and groups in one command, so that it cannot log in without the
+     * denials of its groups.
+     *
+     * @param credential the change of the credential, or null to keep it
+     */
+    private void store(
+            NewUser user, Metadata.@Nullable Decision<Void> credential, Set<String> groups) {
+        if (groups.equals(storedGroups(user))) {
+            if (credential != null) {
+                Stages.join(metadata.change(credential));
+            }
+        } else {
+            Metadata.Decision<Void> assignment =
+                    security.memberships().assigning(principal(user), groups);
+            Stages.join(
+                    metadata.changeAll(
+                            credential == null
+                                    ? List.of(assignment)
+                                    : List.of(credential, assignment)));
             LOG.info(
                     "Set the groups of user '{}' to {} from users.yaml",
                     user.name(),
@@ -157,8 +174,11 @@ public final class UsersImport {
         }
     }
 
+    /** A new user does not inherit the groups of an external user of its name. */
     private Set<String> storedGroups(NewUser user) {
-        return new HashSet<>(Membership.groups(metadata.image(), principal(user)));
+        return users.find(user.tenant(), user.name()) == null
+                ? new HashSet<>()
+                : new HashSet<>(Membership.groups(metadata.image(), principal(user)));
     }
 
     private static Principal principal(NewUser user) {
@@ -167,20 +187,27 @@ public final class UsersImport {
 
     /** Adds the missing users, signing secrets, groups and rules, and returns the new users. */
     List<StoredUser> add(UsersFile file) {
+        // Denials come first, because stored rules may already allow something to a new user.
+        file.rules().stream().filter(UsersImport::denies).forEach(it -> Stages.join(rules.add(it)));
         List<StoredUser> added = new ArrayList<>();
         for (NewUser user : file.users()) {
+            Metadata.Decision<Void> credential = null;
             if (users.find(user.tenant(), user.name()) == null) {
                 added.add(stored(user));
-                Stages.join(users.put(added.getLast()));
+                credential = users.putting(added.getLast());
             } else if (user.signingSecret() != null) {
-                Stages.join(users.update(user.tenant(), user.name(), now -> signing(now, user)));
+                credential = users.updating(user.tenant(), user.name(), now -> signing(now, user));
             }
             Set<String> groups = storedGroups(user);
             groups.addAll(user.groups());
-            assignGroups(user, groups);
+            store(user, credential, groups);
         }
-        file.rules().forEach(rule -> Stages.join(rules.add(rule)));
+        file.rules().stream().filter(it -> !denies(it)).forEach(it -> Stages.join(rules.add(it)));
         return added;
+    }
+
+    private static boolean denies(AccessRule rule) {
+        return rule.effect() == AccessRule.Effect.DENY;
     }
 
     private static @Nullable StoredUser find(MetadataImage image, NewUser user) {

@@ -18,8 +18,10 @@ import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Users in the metadata, and their import from users.yaml. */
 final class StoredUsersTest extends SecurityFixture {
@@ -75,5 +77,50 @@ final class StoredUsersTest extends SecurityFixture {
             empty.close();
         }
         real.close();
+    }
+
+    @Test
+    void importedUserNeverLacksTheDenialOfItsGroup() throws Exception {
+        UsersFile everyone =
+                UsersFile.read("users.yaml", "rules: [{principal: 'User:*', pattern: t}]");
+        UsersFile guest =
+                UsersFile.read(
+                        "users.yaml",
+"""
+users: [{name: ann, credential: x, groups: [guests]}]
+rules: [{effect: deny, principal: 'Group:guests', pattern: t}]
+""");
+        var log = new LocalMetadataLog(new VolatileFileLayer(3), "metadata", 1 << 20);
+        try (var real = new VirtualThreadScheduler("import-test");
+                Metadata own = Metadata.open(log, real, new Random(1));
+                var checked =
+                        new BrokerSecurity(
+                                own,
+                                real,
+                                clock,
+                                new Random(1),
+                                metrics.kernel(),
+                                true,
+                                Runnable::run)) {
+            var imports = new UsersImport(own, checked);
+            imports.add(everyone);
+            List<Boolean> mayRead = new CopyOnWriteArrayList<>();
+            own.onChange(
+                    (_, after, _) -> {
+                        if (!after.users().isEmpty()) {
+                            mayRead.add(
+                                    checked.allowed(
+                                            ANN, "h", Operation.READ, ResourceType.TOPIC, "t"));
+                        }
+                    });
+
+            imports.add(guest);
+            imports.replaceAll(
+                    UsersFile.read(
+                            "users.yaml", "users: [{name: ann, credential: y, groups: [guests]}]"),
+                    null);
+
+            assertThat(mayRead).containsOnly(false);
+        }
     }
 }

@@ -36,6 +36,11 @@ final class ManifestCommands {
                 description = "Only names that begin with this text.")
         private String prefix = "";
 
+        @Option(
+                names = "--keep-passwords",
+                description = "Omits the users' secrets, so that 'apply' keeps the stored ones.")
+        private boolean keepPasswords;
+
         @Override
         Duration timeout() {
             return HttpAdminApi.USUAL_TIMEOUT;
@@ -46,7 +51,7 @@ final class ManifestCommands {
             Export export = Export.of(broker.api(), broker.tenant(), prefix);
             export.warnings().forEach(it -> plainErr().println("warning: " + Printable.line(it)));
             plainErr().flush();
-            plainOut().print(export.toYaml());
+            plainOut().print((keepPasswords ? export.withoutPasswords() : export).toYaml());
             if (plainOut().checkError()) {
                 throw CommandFailure.refused("cannot write the export");
             }

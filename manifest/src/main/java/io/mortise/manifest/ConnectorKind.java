@@ -11,7 +11,6 @@ import io.mortise.manifest.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +26,9 @@ final class ConnectorKind implements Kind {
 
     /** The placeholder that the broker returns for a secret. */
     private static final String HIDDEN = "***";
+
+    /** A part of the broker's error for a variable that is not set, or that it may not read. */
+    private static final String UNAVAILABLE_VARIABLE = "refers to the environment variable";
 
     /** Finds a password in a URL or a connection string, unless it is a reference. */
     private static final Pattern EMBEDDED_PASSWORD =
@@ -111,6 +113,9 @@ final class ConnectorKind implements Kind {
         JsonNode result;
         try {
             result = planner.api().send("POST", "/connectors/validate", connector.toJson());
+            if (current != null) {
+                result = keepingSecrets(planner, connector, current, result);
+            }
         } catch (ApiException refused) {
             if (refused.isTemporary()) {
                 throw refused;
@@ -142,6 +147,45 @@ final class ConnectorKind implements Kind {
         } else {
             planner.refuse(connector, "", "comparing it needs the right to alter the connector");
         }
+    }
+
+    /**
+     * Validates a connector again with its stored secrets, in place of those references of an
+     * export that the broker cannot resolve. Any other reference remains an error, so a mistyped
+     * one does not go unnoticed.
+     *
+     * @return the new result, or {@code result} if no secret is kept
+     */
+    private static JsonNode keepingSecrets(
+            Planner planner, Resource connector, JsonNode current, JsonNode result) {
+        SecretNames names = planner.shared(SecretNames.class, it -> secretNames(it.api()));
+        JsonNode declared = connector.get("settings");
+        List<String> kept =
+                result.path("errors")
+                        .valueStream()
+                        .filter(it -> it.path("message").asText().contains(UNAVAILABLE_VARIABLE))
+                        .map(it -> it.path("setting").asText())
+                        .filter(secretSettings(current)::contains)
+                        .filter(
+                                it ->
+                                        names.reference(secretKey(current, it))
+                                                .equals(declared.path(it).asText()))
+                        .toList();
+        if (kept.isEmpty()) {
+            return result;
+        }
+        ObjectNode body = connector.toJson();
+        kept.forEach(it -> body.withObjectProperty("settings").put(it, HIDDEN));
+        JsonNode again = planner.api().send("POST", "/connectors/validate?keepSecrets=true", body);
+        if (texts(again.path("changedSettings")).stream().anyMatch(kept::contains)) {
+            return result; // A broker of 0.7.0 ignores the parameter.
+        }
+        for (String setting : kept) {
+            planner.warn(
+                    "connector '%s' keeps its stored %s, because the broker cannot resolve %s"
+                            .formatted(connector.name(), setting, declared.path(setting).asText()));
+        }
+        return again;
     }
 
     private void update(
@@ -191,21 +235,20 @@ final class ConnectorKind implements Kind {
 
     @Override
     public List<ObjectNode> export(TenantApi api, String prefix) {
-        Collection<JsonNode> all = api.list("connectors", "name").values();
-        // The broker resolves these, so the connectors of all tenants share the variables.
-        var secrets =
-                new SecretNames(
-                        "MORTISE_SECRET",
-                        all.stream()
-                                .flatMap(
-                                        row ->
-                                                secretSettings(row).stream()
-                                                        .map(it -> secretKey(row, it)))
-                                .toList());
-        return all.stream()
+        SecretNames secrets = secretNames(api);
+        return api.list("connectors", "name").values().stream()
                 .filter(row -> belongsTo(api, row) && row.path("name").asText().startsWith(prefix))
                 .map(row -> exported(api, row, secrets))
                 .toList();
+    }
+
+    /** The broker resolves the references, so the connectors of all tenants share the variables. */
+    private static SecretNames secretNames(TenantApi api) {
+        return new SecretNames(
+                "MORTISE_SECRET",
+                api.list("connectors", "name").values().stream()
+                        .flatMap(row -> secretSettings(row).stream().map(it -> secretKey(row, it)))
+                        .toList());
     }
 
     private static List<String> secretSettings(JsonNode row) {

@@ -103,6 +103,15 @@ public final class Export {
                 .toList();
     }
 
+    /** Returns this export without the references to users' secrets, which an apply then keeps. */
+    public Export withoutPasswords() {
+        ObjectNode copy = document.deepCopy();
+        for (JsonNode user : copy.path(UserKind.INSTANCE.section())) {
+            ((ObjectNode) user).remove(List.of("password", "signingSecret"));
+        }
+        return new Export(copy, warnings);
+    }
+
     /** Returns what the export lacks, and why. Show it to the user. */
     public List<String> warnings() {
         return warnings;

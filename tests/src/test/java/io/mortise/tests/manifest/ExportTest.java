@@ -12,6 +12,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mortise.manifest.client.HttpAdminApi;
+import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
 
@@ -158,6 +159,47 @@ rules:
         assertThat(broker.run("export --tenant part --prefix a-").exits(0).err())
                 .contains("denials for User:*", "denials for Group:guests", "the isolation")
                 .doesNotContain("a-apps", "unrelated");
+    }
+
+    @Test
+    void exportKeepsTheStoredSecretsOfItsBroker() throws IOException {
+        String connectors =
+"""
+topics: [{name: t}]
+connectors:
+  - {name: db, plugin: connector-jdbc, topics: [t], paused: true, settings: {pk.fields: id,
+     connection.url: 'jdbc:postgresql://localhost/db?password=hunter2', connection.password: hunter2}}
+  - {name: hook, plugin: connector-http, topics: [t], paused: true, settings: {url: '%s',
+     header.api-key: hunter2, header.x-team: blue}}
+"""
+                        .formatted(url());
+        Path plugin =
+                Shipped.jars("connectors").stream()
+                        .filter(it -> it.toString().contains("mortise-connector-http-"))
+                        .findFirst()
+                        .orElseThrow();
+        broker.run("plugin install " + plugin).ok();
+        createTenant("kept", connectors);
+        String export = broker.run("export --keep-passwords --tenant kept").ok();
+        assertThat(export).doesNotContain("hunter2", "***");
+
+        assertThat(broker.run("diff " + broker.file(export)).exits(0).err())
+                .contains(
+                        "'hook' keeps its stored header.api-key",
+                        "connection.url",
+                        "connection.password")
+                .doesNotContain("hunter2");
+        assertThat(broker.run("apply " + broker.file(export.replace("blue", "red"))).ok())
+                .endsWith("(header.x-team changed)\n1 change applied\n");
+
+        run("diff", connectors.replace("blue", "red") + USER).exits(0);
+        for (String unresolvable :
+                List.of(
+                        export.replace("SECRET_HOOK", "SECRET_TYPO"),
+                        export.replace("name: hook", "name: copy"))) {
+            assertThat(broker.run("apply " + broker.file(unresolvable)).exits(2).err())
+                    .contains("header.api-key", "is not set for the broker");
+        }
     }
 
     private static void putWithRabbitMqApi(String path, String body) throws Exception {

@@ -182,20 +182,31 @@ public final class ConnectorRoutes {
     /**
      * Only a caller who may alter a stored connector learns whether its secrets are the given ones.
      */
-    private Object validate(AdminCall call, ConnectorDefinition definition) {
+    private Object validate(AdminCall call, ConnectorDefinition given) {
+        ConnectorDefinition stored = findAlterable(call, given.name());
+        ConnectorDefinition definition =
+                call.anyQuery().flag("keepSecrets") && stored != null
+                        ? ConnectorRuntime.withStoredSecrets(given, stored)
+                        : given;
         List<SettingFault> faults = connectors.catalog().faults(definition);
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("valid", faults.isEmpty());
         answer.put("errors", faults);
-        for (ConnectorDefinition stored : connectors.all()) {
-            if (stored.name().equals(definition.name())
-                    && !call.rights().isShutOut(stored.tenant())
-                    && call.allows(Operation.ALTER, ResourceType.CONNECTOR, stored.name())) {
-                answer.put(
-                        "changedSettings", changedKeys(stored.settings(), definition.settings()));
-            }
+        if (stored != null) {
+            answer.put("changedSettings", changedKeys(stored.settings(), definition.settings()));
         }
         return answer;
+    }
+
+    private @Nullable ConnectorDefinition findAlterable(AdminCall call, String name) {
+        for (ConnectorDefinition stored : connectors.all()) {
+            if (stored.name().equals(name)
+                    && !call.rights().isShutOut(stored.tenant())
+                    && call.allows(Operation.ALTER, ResourceType.CONNECTOR, name)) {
+                return stored;
+            }
+        }
+        return null;
     }
 
     private static List<String> changedKeys(Map<String, String> before, Map<String, String> after) {

@@ -1247,7 +1247,12 @@ paths:
       tags: [connectors]
       summary: Validate settings without creating a connector
       description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - name: keepSecrets
+          in: query
+          schema: {type: boolean}
+          description: If true, the value `***` stands for that of the stored connector with this name, tenant and plugin, provided that the caller may `alter` it
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
       responses:
         '200':

@@ -335,6 +335,25 @@ public final class ConnectorRuntime implements AutoCloseable {
                 });
     }
 
+    /** Replaces masked values with the stored ones, as {@link #update} does. */
+    public static ConnectorDefinition withStoredSecrets(
+            ConnectorDefinition given, ConnectorDefinition stored) {
+        // Another plugin might not treat the values as secrets, and repeat them in its errors.
+        if (!given.plugin().equals(stored.plugin()) || !given.tenant().equals(stored.tenant())) {
+            return given;
+        }
+        Map<String, String> settings = new HashMap<>(given.settings());
+        stored.settings()
+                .forEach((key, value) -> settings.replace(key, ConnectorSettings.HIDDEN, value));
+        return new ConnectorDefinition(
+                given.name(),
+                given.tenant(),
+                given.plugin(),
+                given.topics(),
+                settings,
+                given.paused());
+    }
+
     /** Pauses or resumes a connector, keeping its definition. */
     public CompletionStage<ConnectorDefinition> pause(String name, boolean paused) {
         return metadata.change(

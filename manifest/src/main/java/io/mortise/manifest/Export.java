@@ -107,7 +107,7 @@ public final class Export {
     public Export withoutPasswords() {
         ObjectNode copy = document.deepCopy();
         for (JsonNode user : copy.path(UserKind.INSTANCE.section())) {
-            ((ObjectNode) user).remove(List.of("password", "signingSecret"));
+            ((ObjectNode) user).remove(List.of("password", "credential", "signingSecret"));
         }
         return new Export(copy, warnings);
     }

@@ -29,12 +29,13 @@ final class SecretNames {
     }
 
     /**
-     * Returns the reference for a key. Keys that would share a variable each get a suffix that
-     * depends only on the key, so that no later export gives one the variable of another.
+     * Returns the reference for a key. Keys that would share a variable, or have no ASCII letter or
+     * digit, each get a suffix that depends only on the key, so that no later export gives one the
+     * variable of another.
      */
     String reference(String key) {
         String variable = variable(key);
-        if (uses.getOrDefault(variable, 0L) > 1) {
+        if (variable.isEmpty() || uses.getOrDefault(variable, 0L) > 1) {
             variable +=
                     "_"
                             + java.util

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 final class UserKind implements Kind {
     static final UserKind INSTANCE = new UserKind();
 
+    /** The credential that no password matches: an algorithm without a hash. */
+    private static final String NO_PASSWORD = "rabbit_password_hashing_sha256$";
+
     private static final List<Field> FIELDS =
             List.of(
                     Field.required("name", "The user's name, which is unique in the broker."),
@@ -218,7 +221,11 @@ final class UserKind implements Kind {
                 (name, row) -> {
                     ObjectNode user = JsonNodeFactory.instance.objectNode().put("name", name);
                     if (!row.path("signsOnly").asBoolean()) {
-                        user.put("password", passwords.reference(name));
+                        if (row.path("passwordless").asBoolean()) {
+                            user.put("credential", NO_PASSWORD);
+                        } else {
+                            user.put("password", passwords.reference(name));
+                        }
                     }
                     if (row.path("signs").asBoolean()) {
                         user.put("signingSecret", signingSecrets.reference(name));

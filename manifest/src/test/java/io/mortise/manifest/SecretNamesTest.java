@@ -19,4 +19,10 @@ final class SecretNamesTest {
                 .doesNotHaveDuplicates()
                 .allMatch(it -> it.matches("\\$\\{env:PASSWORD(_[A-Z0-9]+)+}"));
     }
+
+    @Test
+    void nameWithoutAsciiLettersGetsItsOwnVariable() {
+        assertThat(new SecretNames("PASSWORD", List.of("张")).reference("张"))
+                .matches("\\$\\{env:PASSWORD_[0-9A-F]{8}}");
+    }
 }

@@ -202,6 +202,19 @@ connectors:
         }
     }
 
+    @Test
+    void userWithoutAPasswordIsExportedWithoutOne() throws Exception {
+        putWithRabbitMqApi("/users/device", "{'password_hash': '', 'tags': ''}");
+        String export = broker.run("export --prefix device").ok();
+        String apply = "apply " + broker.file(export);
+
+        assertThat(broker.run(apply).ok()).isEqualTo(NO_CHANGES);
+
+        broker.run("apply --prune " + broker.file("prefix: device\nusers: []")).ok();
+        assertThat(broker.run(apply).ok()).startsWith("+ user device");
+        assertThat(broker.run("export --prefix device").ok()).isEqualTo(export);
+    }
+
     private static void putWithRabbitMqApi(String path, String body) throws Exception {
         String login = Base64.getEncoder().encodeToString("ada:secret".getBytes(UTF_8));
         URI uri = URI.create("http://127.0.0.1:" + broker.port("amqp-management") + "/api" + path);

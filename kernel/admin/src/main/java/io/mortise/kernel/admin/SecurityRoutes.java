@@ -10,6 +10,7 @@ import io.mortise.kernel.config.RuleValidator;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.Roles;
+import io.mortise.kernel.security.SecretComparison;
 import io.mortise.kernel.security.UserChange;
 import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.spi.Reason;
@@ -112,6 +113,9 @@ public final class SecurityRoutes {
         row.put("name", user.name());
         row.put("role", role == null ? null : role.text());
         StoredCredential credential = StoredCredential.parse(user.credential());
+        if (SecretComparison.lacksPassword(credential)) {
+            row.put("passwordless", true);
+        }
         if (credential.signingSecret() != null) {
             row.put("signs", true);
             if (credential.withSigningSecret(null).equals(StoredCredential.NONE)) {

@@ -82,6 +82,7 @@ final class UserValidation implements AdminHandler {
                     user == null
                             ? StoredCredential.NONE
                             : StoredCredential.parse(user.credential()),
+                    user == null,
                     result);
         }
     }
@@ -105,7 +106,8 @@ final class UserValidation implements AdminHandler {
         MetadataUsers.check(name, body.text("credential"));
     }
 
-    private void compare(AdminCall.Body body, StoredCredential stored, Validation result) {
+    private void compare(
+            AdminCall.Body body, StoredCredential stored, boolean isNew, Validation result) {
         List<String> changed = new ArrayList<>();
         if (body.has("password")
                 && SecretComparison.ofPassword(security, body.text("password"), stored)
@@ -116,7 +118,7 @@ final class UserValidation implements AdminHandler {
             StoredCredential given =
                     stored.withPasswordOf(StoredCredential.parse(body.text("credential")));
             Match match = SecretComparison.ofCredential(given, stored);
-            if (match == Match.DIFFERENT) {
+            if (isNew || match == Match.DIFFERENT) {
                 changed.add("credential");
             } else if (match == Match.UNKNOWN) {
                 result.put(

@@ -1715,6 +1715,7 @@ paths:
                           description: Null if the user has no role, so that only its rules apply
                         signs: {type: boolean, description: 'True if the user has a signing secret, otherwise omitted'}
                         signsOnly: {type: boolean, description: 'True if the user has a signing secret but no password, otherwise omitted'}
+                        passwordless: {type: boolean, description: 'True if the user has no password, otherwise omitted'}
                         groups: {type: array, items: {type: string}, description: Omitted if the user is in no group}
                   authoritative: {type: boolean, description: True if each start replaces all users and rules with those of users.yaml}
                   open: {type: boolean, description: 'True if there are no users or rules yet, so all clients have full access'}

@@ -65,6 +65,9 @@ public final class Plan {
             problems.addAll(TenantKind.missingRights(tenants, plan.changes()));
         }
         InvalidManifestException.throwIfAny(problems);
+        plan.warnings.addAll(
+                TenantKind.undeclared(
+                        new TenantApi(api, caller.tenant(), _ -> {}), plan.changes()));
         plan.steps.sort(Comparator.comparing(Step::stage));
         return plan;
     }

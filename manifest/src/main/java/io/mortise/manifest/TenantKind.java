@@ -6,11 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.manifest.client.ApiException;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Isolated tenants. The declared quotas are all of a tenant's: the others are removed. A tenant is
@@ -105,6 +108,40 @@ final class TenantKind implements Kind {
                         name,
                         details),
                 () -> planner.api().send("PUT", TenantApi.path("tenants", name), body));
+    }
+
+    /**
+     * Warns of the tenants that a plan would bring into use without declaring them, which is what a
+     * mistyped name does.
+     *
+     * @param api the client for the caller's own tenant
+     */
+    static List<String> undeclared(TenantApi api, List<Change> changes) {
+        Set<String> unknown =
+                changes.stream().map(Change::tenant).collect(Collectors.toCollection(TreeSet::new));
+        unknown.remove(api.tenant());
+        changes.stream()
+                .filter(it -> it.kind().equals(INSTANCE.name()))
+                .forEach(it -> unknown.remove(it.name()));
+        if (unknown.isEmpty()) {
+            return List.of();
+        }
+        try {
+            unknown.removeAll(api.list("tenants", "name").keySet());
+        } catch (ApiException refused) {
+            if (refused.status() != 403) {
+                throw refused;
+            }
+            return List.of(); // The caller has rules in these tenants, so they exist.
+        }
+        return unknown.stream()
+                .map(
+                        it ->
+                                "tenant '"
+                                        + it
+                                        + "' is new, and will not be isolated: check its spelling"
+                                        + " and case, or declare it in 'tenants'")
+                .toList();
     }
 
     /** Explains why a user's other resources were refused in tenants that the plan would create. */

@@ -41,6 +41,10 @@ final class YamlReader {
                     "(?s)(,? but found|(?<=found character|escape character|tag handle|character"
                             + " found)| in URI).*");
 
+    private static final Pattern QUOTED_OR_COMMENT =
+            Pattern.compile("\"[^\"]*+\"|'[^']*+'|(^|\\s)#.*");
+    private static final Pattern JSON_COMMENT = Pattern.compile("(^|[\\s,{\\[])/[/*]");
+
     private record Anchor(Value value, int size) {}
 
     private final String source;
@@ -62,7 +66,7 @@ final class YamlReader {
             reader.checkCharacters(text);
             return reader.documents();
         } catch (MarkedYAMLException malformed) {
-            throw reader.syntaxError(malformed);
+            throw reader.syntaxError(malformed, text);
         } catch (YAMLException malformed) {
             throw reader.error(0, "invalid YAML");
         }
@@ -86,7 +90,7 @@ final class YamlReader {
         }
     }
 
-    private InvalidManifestException syntaxError(MarkedYAMLException malformed) {
+    private InvalidManifestException syntaxError(MarkedYAMLException malformed, String text) {
         int line = malformed.getProblemMark().getLine() + 1;
         if (malformed.getProblem().contains("(TAB)")) {
             return error(line, "found a tab where YAML allows only spaces");
@@ -95,6 +99,14 @@ final class YamlReader {
                 malformed.getContextMark() == null
                         ? line
                         : malformed.getContextMark().getLine() + 1;
+        // The parser notices these mistakes only at a later token, so the nearest one is reported.
+        List<String> lines = text.lines().limit(line).toList();
+        for (int i = lines.size(); i >= Math.max(1, start - 1); i--) {
+            String mistake = findPastingMistake(lines.get(i - 1));
+            if (mistake != null) {
+                return error(i, "invalid YAML: " + mistake);
+            }
+        }
         return error(
                 line,
                 "invalid YAML: %s%s; %s"
@@ -102,6 +114,19 @@ final class YamlReader {
                                 QUOTATION.matcher(malformed.getProblem()).replaceFirst(""),
                                 start == line ? "" : ", in what begins on line " + start,
                                 QUOTES));
+    }
+
+    /** Describes what a line has from a web page or from JSON with comments, or returns null. */
+    private static @Nullable String findPastingMistake(String line) {
+        String syntax = QUOTED_OR_COMMENT.matcher(line).replaceAll("").strip();
+        if (syntax.startsWith("```")) {
+            return "this line is a Markdown fence: remove it";
+        } else if (syntax.contains(":\u00A0")) {
+            return "a non-breaking space follows ':': use an ordinary space";
+        } else if (JSON_COMMENT.matcher(syntax).find()) {
+            return "// and /* do not begin a comment: use #, or remove it";
+        }
+        return null;
     }
 
     private List<Value> documents() {

@@ -69,6 +69,19 @@ final class ManifestTest {
     }
 
     @Test
+    void pastingMistakesAreNamedWithTheirLine() {
+        assertThat(problems("topics:\n  - name:\u00A0a\n    partitions: 2\n"))
+                .contains("line 2", "non-breaking space");
+        assertThat(problems("topics:\n  - name: a\n    partitions:\u00A02\n"))
+                .contains("line 3", "non-breaking space");
+        assertThat(problems("```yaml\ntopics: []\n```\n")).contains("line 1", "Markdown fence");
+        assertThat(problems("topics: []\n```\n")).contains("line 2", "Markdown fence");
+        assertThat(problems("{\n  // ours\n  \"topics\": []\n}")).contains("line 2", "use #");
+        assertThat(problems("/* ours */\n{\"topics\": []}")).contains("line 1", "use #");
+        assertThat(problems("topics: [{name: ' // a', b: http://c} # // d")).contains("'quotes'");
+    }
+
+    @Test
     void eachDocumentHasItsOwnTenantAndEmptyOnesAreSkipped() {
         String text =
                 """

@@ -177,6 +177,17 @@ final class TopologyApplyTest extends TenantFixture {
     }
 
     @Test
+    void planWarnsOfANewTenantThatIsNotDeclared() throws IOException {
+        tenant = "DEFAULT";
+        assertThat(run("diff", "topics: [{name: a}]").exits(1).err())
+                .contains("tenant 'DEFAULT' is new");
+
+        tenant = "declared";
+        assertThat(run("apply", TENANT + "topics: [{name: a}]").exits(0).err()).isEmpty();
+        assertThat(run("diff", "topics: [{name: b}]").exits(1).err()).isEmpty();
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

@@ -52,7 +52,8 @@ abstract class BrokerCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        try (HttpAdminApi http = remote.open(environment(), data != null, timeout())) {
+        try (HttpAdminApi http =
+                remote.open(environment(), data != null, timeout(), this::printNotice)) {
             run(
                     http == null
                             ? new ControlClient(directory(), tenant)
@@ -61,6 +62,11 @@ abstract class BrokerCommand implements Callable<Integer> {
             throw CommandFailure.refused(failed);
         }
         return exitCode();
+    }
+
+    private void printNotice(String text) {
+        plainErr().println("notice: " + text);
+        plainErr().flush();
     }
 
     /** Returns the exit code after {@link #run} has returned normally. */
@@ -165,7 +171,7 @@ abstract class BrokerCommand implements Callable<Integer> {
         if (data != null) {
             return data;
         }
-        String launcher = System.getProperty("mortise.data", System.getenv("MORTISE_DATA"));
+        String launcher = System.getProperty("mortise.data", environment().get("MORTISE_DATA"));
         return Path.of(launcher == null || launcher.isEmpty() ? "data" : launcher);
     }
 }

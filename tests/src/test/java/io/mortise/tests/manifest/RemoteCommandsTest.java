@@ -196,4 +196,13 @@ final class RemoteCommandsTest {
         assertThat(run("status", "MORTISE_PASSWORD", "").exits(2).err())
                 .contains("set MORTISE_PASSWORD");
     }
+
+    @Test
+    void urlVariableWithoutALoginYieldsToTheDataVariable() {
+        String[] local = {"MORTISE_LOGIN", "", "MORTISE_DATA", folder.resolve("data").toString()};
+
+        assertThat(run("topic list", local).exits(0).err()).contains("MORTISE_URL is ignored");
+        assertThat(run("topic list --url " + url, local).exits(2).err()).contains("needs a login");
+        assertThat(run("topic list", "MORTISE_DATA", "absent").exits(0).err()).isEmpty();
+    }
 }

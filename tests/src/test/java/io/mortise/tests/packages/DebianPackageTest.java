@@ -155,6 +155,9 @@ final class DebianPackageTest {
         assertThat(guest.run("mortise plugin list")).contains("connector-mqtt");
         assertThat(guest.run("find /var/lib/mortise /var/backups/mortise ! -user mortise"))
                 .isEmpty();
+        // A single node refuses the command, but its JVM shows the user first.
+        String recover = "JDK_JAVA_OPTIONS=-XshowSettings:properties mortise cluster recover";
+        assertThat(guest.run(recover + " 2>&1 || true")).contains("user.name = mortise");
     }
 
     @Test

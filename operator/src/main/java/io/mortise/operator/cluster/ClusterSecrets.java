@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,17 @@ record ClusterSecrets(KubernetesClient client, Names names) {
 
     private static final String KEY_FIELD = "spec.cluster.existingSecret";
     private static final int PASSWORD_BYTES = 16;
+
+    /**
+     * Argo CD takes an object without an owner for its own if the instance label has the
+     * application's name, and would prune it.
+     */
+    private static final Map<String, String> NOT_PRUNED =
+            Map.of(
+                    "argocd.argoproj.io/sync-options",
+                    "Prune=false,Delete=false",
+                    "argocd.argoproj.io/compare-options",
+                    "IgnoreExtraneous");
 
     /** Returns an entry of a Secret, or null if either is missing. */
     @Nullable String read(@Nullable String name, String entry) {
@@ -107,6 +119,7 @@ record ClusterSecrets(KubernetesClient client, Names names) {
                                     .withName(name)
                                     .withNamespace(names.namespace())
                                     .withLabels(names.labels(Role.MEMBER))
+                                    .withAnnotations(NOT_PRUNED)
                                     .endMetadata()
                                     .addToData(
                                             entry,

@@ -156,6 +156,10 @@ affinity:
                 .contains("BEGIN PRIVATE KEY", "BEGIN CERTIFICATE");
         assertThat(secret("plain-mortise-admin", "password")).hasSize(32);
         assertThat(api.get(CORE + "secrets").findValues("ownerReferences")).isEmpty();
+        for (String name : List.of("plain-mortise-key", "plain-mortise-admin")) {
+            assertThat(api.get(CORE + "secrets/" + name).at("/metadata/annotations").toString())
+                    .contains("Prune=false,Delete=false", "IgnoreExtraneous");
+        }
         assertThat(api.get(SETS + "plain-mortise").at("/metadata/ownerReferences/0/name").asText())
                 .isEqualTo("plain");
         assertThat(api.get(CLUSTERS + "plain").get("metadata").has("finalizers")).isFalse();

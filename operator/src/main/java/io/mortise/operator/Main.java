@@ -2,12 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ListOptions;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.mortise.operator.cluster.ClusterReconciler;
+import io.mortise.operator.cluster.MortiseCluster;
+import io.mortise.operator.resources.MortiseResources;
 import io.mortise.operator.resources.ResourcesReconciler;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +25,7 @@ import picocli.CommandLine.Option;
 
 import java.io.File;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +37,10 @@ import java.util.concurrent.Executors;
  */
 @Command(name = "mortise-operator", description = "Runs Mortise clusters in Kubernetes.")
 public final class Main implements Callable<Integer> {
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int MAX_LIST_ATTEMPTS = 60;
+    private static final Duration LIST_PAUSE = Duration.ofSeconds(1);
+
     @Option(
             names = "--kubeconfig",
             paramLabel = "FILE",
@@ -89,6 +100,8 @@ public final class Main implements Callable<Integer> {
                         }
                     });
         }
+        awaitKind(client, MortiseCluster.class);
+        awaitKind(client, MortiseResources.class);
         operator.start();
         LoggerFactory.getLogger(Main.class)
                 .info(
@@ -96,6 +109,35 @@ public final class Main implements Callable<Integer> {
                         namespaces.isEmpty() ? "all namespaces" : namespaces);
         Thread.currentThread().join();
         return 0;
+    }
+
+    /**
+     * Waits for the API server's cache of a new kind. Until that is filled, the server answers an
+     * informer's list with 429, which would end the start.
+     */
+    private <T extends HasMetadata> void awaitKind(KubernetesClient client, Class<T> kind)
+            throws InterruptedException {
+        ListOptions cached = new ListOptionsBuilder().withResourceVersion("0").build();
+        var resources =
+                namespaces.isEmpty()
+                        ? client.resources(kind).inAnyNamespace()
+                        : client.resources(kind).inNamespace(namespaces.iterator().next());
+        repeatWhileThrottled(() -> resources.list(cached), LIST_PAUSE);
+    }
+
+    /** Leaves other failures, and lasting throttling, for the informers to report. */
+    static void repeatWhileThrottled(Runnable request, Duration pause) throws InterruptedException {
+        for (int attempt = 0; attempt < MAX_LIST_ATTEMPTS; attempt++) {
+            try {
+                request.run();
+                return;
+            } catch (KubernetesClientException failed) {
+                if (failed.getCode() != TOO_MANY_REQUESTS) {
+                    return;
+                }
+            }
+            Thread.sleep(pause);
+        }
     }
 
     private KubernetesClient connect() {

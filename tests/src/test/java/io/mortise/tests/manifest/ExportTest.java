@@ -13,8 +13,14 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.manifest.client.HttpAdminApi;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.rocketmq.WireClient;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -124,6 +130,37 @@ final class ExportTest extends TenantFixture {
         assertThat(broker.run("export").exits(0).err())
                 .contains("other tenants", "prod", "limits of users")
                 .doesNotContain("topic permissions");
+    }
+
+    @Test
+    void exportNamesTheRestrictionsOfKafkaAndRocketMq(@TempDir Path other) throws Exception {
+        try (var open = new SharedBroker(other, "", "protocol-kafka", "protocol-rocketmq");
+                var rocketMq = new WireClient(open.port("rocketmq"));
+                Admin kafka =
+                        Admin.create(
+                                Map.of("bootstrap.servers", "127.0.0.1:" + open.port("kafka")))) {
+            assertThat(open.run("export").exits(0).err()).doesNotContain("omits");
+
+            var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "slow"));
+            var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1000.0);
+            kafka.alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(rate))))
+                    .all()
+                    .get();
+            rocketMq.call(
+                    RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                    "",
+                    "{'groupName':'off','consumeEnable':false}");
+            rocketMq.call(
+                    RequestCode.UPDATE_AND_CREATE_TOPIC,
+                    "topic=t readQueueNums=1 writeQueueNums=1 perm=2",
+                    "");
+
+            assertThat(open.run("export").exits(0).err())
+                    .contains(
+                            "Kafka's client quotas",
+                            "RocketMQ's topic permissions",
+                            "disable consumer groups");
+        }
     }
 
     @Test

@@ -18,7 +18,7 @@
     <description>An object store in Amazon S3, MinIO or another compatible server.</description>
 
     <properties>
-        <mortise.architecture.libraries>software.amazon.awssdk</mortise.architecture.libraries>
+        <mortise.architecture.libraries>software.amazon.awssdk org.apache.hc</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

@@ -22,6 +22,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -110,6 +111,10 @@ public final class S3StoreProvider implements ObjectStoreProvider {
                         .socketTimeout(timeout)
                         .expectContinueEnabled(false)
                         .useIdleConnectionReaper(false);
+        if (ProxyConfiguration.builder().build().host()
+                == null) { // A proxy needs the SDK's planner.
+            http.httpRoutePlanner(new LargeWrites());
+        }
         String pem = config.optional("caCertificate");
         if (pem != null) {
             require(

@@ -26,7 +26,7 @@ record Block(
         return (int) crc.getValue();
     }
 
-    boolean matches(byte[] bytes) {
-        return bytes.length == length && crcOf(ByteBuffer.wrap(bytes)) == crc;
+    boolean matches(ByteBuffer bytes) {
+        return bytes.remaining() == length && crcOf(bytes) == crc;
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.spi.runtime.Clock;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,10 +30,13 @@ final class BlockCache {
     /** A block that has not been read for this long has lost its reader. */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The bytes of a block, and all blocks that share their array. */
+    private record Content(ByteBuffer bytes, List<Block> sharing) {}
+
     private final int maxBytes;
     private final Clock clock;
-    private final Map<Block, byte[]> contents = new HashMap<>();
-    private final Map<Block, Transfer<Map<Block, byte[]>>> loading = new HashMap<>();
+    private final Map<Block, Content> contents = new HashMap<>();
+    private final Map<Block, Transfer<Map<Block, ByteBuffer>>> loading = new HashMap<>();
 
     /** The blocks that a reader still needs, with the time of their last use, oldest first. */
     private final SequencedMap<Block, Long> unfinished = new LinkedHashMap<>();
@@ -45,7 +49,7 @@ final class BlockCache {
 
     /** Loads consecutive blocks of one object. The result may omit some. */
     interface Loader {
-        Map<Block, byte[]> load(List<Block> blocks) throws IOException, InterruptedException;
+        Map<Block, ByteBuffer> load(List<Block> blocks) throws IOException, InterruptedException;
     }
 
     BlockCache(int maxBytes, Clock clock) {
@@ -66,11 +70,11 @@ final class BlockCache {
     }
 
     /** Returns the transfer that supplies a block to a reader, which must await it. */
-    synchronized Transfer<Map<Block, byte[]>> request(Block block, Loader loader) {
-        byte[] present = contents.get(block);
+    synchronized Transfer<Map<Block, ByteBuffer>> request(Block block, Loader loader) {
+        Content present = contents.get(block);
         if (present != null) {
-            put(block, present);
-            return new Transfer<>(() -> Map.of(block, present));
+            markUnfinished(block);
+            return new Transfer<>(() -> Map.of(block, present.bytes));
         }
         var running = loading.get(block);
         return running != null ? running : register(List.of(block), 0, loader);
@@ -103,12 +107,12 @@ final class BlockCache {
         return register(List.copyOf(blocks.subList(0, count)), reserved, loader);
     }
 
-    private Transfer<Map<Block, byte[]>> register(
+    private Transfer<Map<Block, ByteBuffer>> register(
             List<Block> blocks, long reserved, Loader loader) {
         var transfer =
                 new Transfer<>(
                         () -> {
-                            Map<Block, byte[]> loaded = Map.of();
+                            Map<Block, ByteBuffer> loaded = Map.of();
                             try {
                                 loaded = loader.load(blocks);
                                 return loaded;
@@ -121,23 +125,25 @@ final class BlockCache {
     }
 
     private synchronized void loadEnded(
-            List<Block> blocks, long reserved, Map<Block, byte[]> loaded) {
+            List<Block> blocks, long reserved, Map<Block, ByteBuffer> loaded) {
         blocks.forEach(loading::remove);
         readAheadBytes -= reserved;
         readAheadRequests -= reserved > 0 ? 1 : 0;
-        loaded.forEach(this::put);
+        loaded.forEach(
+                (block, content) -> {
+                    if (weight(block) <= maxBytes) {
+                        contents.put(block, new Content(content, blocks));
+                        bytes += weight(block);
+                        markUnfinished(block);
+                    }
+                });
         finishAbandoned();
         shrink();
     }
 
-    private void put(Block block, byte[] content) {
-        remove(block);
-        if (weight(block) <= maxBytes) {
-            contents.put(block, content);
-            unfinished.put(block, clock.nanoTime());
-            bytes += weight(block);
-            unfinishedBytes += weight(block);
-        }
+    private void markUnfinished(Block block) {
+        finished.remove(block);
+        unfinishedBytes += unfinished.putLast(block, clock.nanoTime()) == null ? weight(block) : 0;
     }
 
     /** Notes that a reader has reached the end of a block. */
@@ -161,9 +167,27 @@ final class BlockCache {
         }
     }
 
+    /** Frees a block's array. Of the other blocks in it, those that are still needed get a copy. */
     synchronized void remove(Block block) {
+        Content removed = contents.get(block);
+        if (removed == null) {
+            return;
+        }
         finish(block);
-        finished.remove(block);
-        bytes -= contents.remove(block) == null ? 0 : weight(block);
+        for (Block other : removed.sharing) {
+            Content content = contents.get(other);
+            if (finished.remove(other)) {
+                contents.remove(other);
+                bytes -= weight(other);
+            } else if (content != null) {
+                contents.put(
+                        other,
+                        new Content(
+                                ByteBuffer.allocate(other.length())
+                                        .put(content.bytes.duplicate())
+                                        .flip(),
+                                List.of(other)));
+            }
+        }
     }
 }

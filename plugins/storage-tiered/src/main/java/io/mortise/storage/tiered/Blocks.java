@@ -11,7 +11,7 @@ import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.CorruptLogException;
 
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,20 +71,21 @@ final class Blocks {
         return memory.isPresentOrLoading(block) || disk.has(block);
     }
 
-    byte[] get(Block block) throws IOException {
+    /** Returns a view of a block, whose bytes must not be changed. */
+    ByteBuffer get(Block block) throws IOException {
         if (isCachedOrLoading(block)) {
             hits.add(1);
         }
-        byte[] content = null;
+        ByteBuffer content = null;
         while (content == null) { // The read-ahead omits a damaged block, and load reports it.
             content = memory.request(block, _ -> Map.of(block, load(block))).await().get(block);
         }
-        return content;
+        return content.duplicate();
     }
 
-    private byte[] load(Block block) throws IOException, InterruptedException {
+    private ByteBuffer load(Block block) throws IOException, InterruptedException {
         // Downloads that hang must not delay cached blocks, so each source has its own limit.
-        byte[] content = null;
+        ByteBuffer content = null;
         if (disk.has(block)) {
             try (Registration _ = reserve(diskReads, block)) {
                 content = disk.read(block);
@@ -107,7 +108,7 @@ final class Blocks {
         return () -> transit.release(weight(block));
     }
 
-    private void downloaded(Block block, byte[] content) {
+    private void downloaded(Block block, ByteBuffer content) {
         misses.add(1);
         disk.write(block, content);
     }
@@ -117,10 +118,11 @@ final class Blocks {
     }
 
     /** Reads a block from the store. A single wrong response is not taken for damage. */
-    byte[] download(Block block) throws IOException {
+    ByteBuffer download(Block block) throws IOException {
         for (int i = 0; i < CHECKSUM_ATTEMPTS; i++) {
-            byte[] content = store.read(block.key(), block.position(), block.length());
-            if (content.length < block.length()) {
+            ByteBuffer content =
+                    ByteBuffer.wrap(store.read(block.key(), block.position(), block.length()));
+            if (content.limit() < block.length()) {
                 // An operator may be copying it back.
                 throw new UnusableObjectException(
                         block.key(), "is incomplete from offset " + block.baseOffset() + " on");
@@ -169,21 +171,20 @@ final class Blocks {
     }
 
     /** Downloads consecutive blocks with one request, and returns the intact ones. */
-    private Map<Block, byte[]> downloadTogether(List<Block> blocks) throws IOException {
+    private Map<Block, ByteBuffer> downloadTogether(List<Block> blocks) throws IOException {
         int begin = blocks.getFirst().position();
         byte[] all =
                 store.read(
                         blocks.getFirst().key(),
                         begin,
                         blocks.stream().mapToInt(Block::length).sum());
-        Map<Block, byte[]> intact = new LinkedHashMap<>();
+        Map<Block, ByteBuffer> intact = new LinkedHashMap<>();
         for (Block block : blocks) {
             int from = block.position() - begin;
             if (from + block.length() > all.length) {
                 break;
             }
-            byte[] content =
-                    blocks.size() == 1 ? all : Arrays.copyOfRange(all, from, from + block.length());
+            ByteBuffer content = ByteBuffer.wrap(all).slice(from, block.length());
             if (block.matches(content)) {
                 downloaded(block, content);
                 intact.put(block, content);

@@ -71,18 +71,18 @@ final class DiskCache {
     }
 
     /** Returns a verified block, or null. */
-    byte @Nullable [] read(Block block) {
+    @Nullable ByteBuffer read(Block block) {
         CacheFile cached = find(block);
         if (cached == null) {
             return null;
         }
-        byte[] content = new byte[block.length()];
+        ByteBuffer content = ByteBuffer.allocate(block.length());
         try (StorageFile file = files.open(cached.name, OpenMode.READ)) {
             long read = 0;
-            for (int at = 0; at < content.length; at += IO_BYTES) {
+            for (int at = 0; at < content.limit(); at += IO_BYTES) {
                 read += file.read(piece(content, at), at);
             }
-            if (read == content.length && block.matches(content)) {
+            if (read == content.limit() && block.matches(content)) {
                 return content;
             }
         } catch (IOException e) {
@@ -92,21 +92,21 @@ final class DiskCache {
         return null;
     }
 
-    private static ByteBuffer piece(byte[] content, int position) {
-        return ByteBuffer.wrap(content, position, Math.min(IO_BYTES, content.length - position));
+    private static ByteBuffer piece(ByteBuffer content, int position) {
+        return content.slice(position, Math.min(IO_BYTES, content.limit() - position));
     }
 
     /** Stores a block. One thread at a time does so for each block. */
-    void write(Block block, byte[] content) {
+    void write(Block block, ByteBuffer content) {
         var cached =
                 new CacheFile(
                         Long.toString(numbers.incrementAndGet()),
-                        Math.max(MIN_FILE_BYTES, content.length));
+                        Math.max(MIN_FILE_BYTES, content.limit()));
         if (cached.bytes > maxBytes || has(block) || isDiskNearlyFull()) {
             return;
         }
         try (StorageFile file = files.open(cached.name, OpenMode.CREATE_NEW)) {
-            for (int at = 0; at < content.length; at += IO_BYTES) {
+            for (int at = 0; at < content.limit(); at += IO_BYTES) {
                 file.write(piece(content, at), at);
             }
         } catch (IOException e) {

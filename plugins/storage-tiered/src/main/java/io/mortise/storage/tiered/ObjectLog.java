@@ -134,14 +134,13 @@ record ObjectLog(
     }
 
     /** Selects the batches of a block that overlap a range. */
-    private static ByteBuffer within(byte[] block, long from, long to, int maxBytes) {
-        ByteBuffer batches = ByteBuffer.wrap(block);
+    private static ByteBuffer within(ByteBuffer batches, long from, long to, int maxBytes) {
         int begin = 0;
-        while (begin < block.length && BatchHeader.lastOffset(batches, begin) < from) {
+        while (begin < batches.limit() && BatchHeader.lastOffset(batches, begin) < from) {
             begin += BatchHeader.sizeInBytes(batches, begin);
         }
         int end = begin;
-        while (end < block.length
+        while (end < batches.limit()
                 && BatchHeader.baseOffset(batches, end) < to
                 && (end == begin
                         || end - begin + BatchHeader.sizeInBytes(batches, end) <= maxBytes)) {
@@ -227,9 +226,9 @@ record ObjectLog(
             throws IOException {
         for (Block block : object.blocks()) {
             if (block.baseOffset() < to && block.endOffset() > from) {
-                byte[] content = blocks.get(block);
-                ByteBuffer range = within(content, from, to, Integer.MAX_VALUE);
-                target.write(content, range.position(), range.remaining());
+                ByteBuffer range = within(blocks.get(block), from, to, Integer.MAX_VALUE);
+                target.write(
+                        range.array(), range.arrayOffset() + range.position(), range.remaining());
             }
         }
     }

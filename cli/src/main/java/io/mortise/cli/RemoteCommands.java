@@ -160,8 +160,8 @@ final class RemoteCommands {
                     out().println(
                                     "Another broker, or a newer state of this one, has claimed the"
                                         + " store. A take-over fences it, and deletes its newer"
-                                        + " records after a day. To keep those, use 'mortise backup"
-                                        + " restore --remote'.");
+                                        + " records after a day. To keep those of its last backup,"
+                                        + " use 'mortise backup restore --remote' instead.");
                 }
                 out().println(
                                 "Nothing was changed. To rebuild, add --apply"
@@ -185,10 +185,12 @@ final class RemoteCommands {
                                             StorageCommands.List.size(row.path("previousBytes")),
                                             row.path("complete").asBoolean()
                                                     ? "no record is lost"
-                                                    : text(row, "missingOffsets")
-                                                            + " offsets are missing. If the topic"
-                                                            + " is compacted, older or deleted"
-                                                            + " values may return"));
+                                                    : "the records differ. In a compacted topic,"
+                                                            + " keys may lose their values, or get"
+                                                            + " older or deleted ones back"));
+            if (!row.path("gaps").isEmpty()) {
+                out().println("  " + text(row, "missingOffsets") + " offsets are in no object");
+            }
             for (JsonNode gap : row.path("gaps")) {
                 out().println(
                                 "  missing: offsets "

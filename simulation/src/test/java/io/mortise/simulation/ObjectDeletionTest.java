@@ -158,4 +158,21 @@ final class ObjectDeletionTest {
         sync(false);
         node.checkRecords();
     }
+
+    @Test
+    void anOriginalWithoutRemoteRecordsTakesItsStoreBack() throws IOException {
+        node.delete("old");
+        node.delete("live");
+        sync(false);
+        TieredNode copy = node.snapshot();
+        copy.restart();
+        copy.append("new");
+        copy.runSeconds(CYCLE_SECONDS);
+        copy.kill();
+        assertThat(bucket.keys("logs/")).isNotEmpty();
+
+        sync(true);
+        sync(false);
+        assertThat(bucket.keys("logs/")).isEmpty();
+    }
 }

@@ -78,6 +78,7 @@ class StoreRecoveryTest {
         assertThat(run(other, "remote sync")).contains("warning:", "topic 't' partition 0");
         Await.until("the alarm", () -> run(other, "status").contains("[remote-ahead]"));
         assertThat(objectsWith(bucket, "")).containsAll(before);
+        assertThat(before).containsAll(objectsWith(bucket.resolve("backups"), ""));
         other.stop(0);
 
         assertThat(run(node, "remote sync")).contains("has claimed the store");
@@ -187,5 +188,27 @@ class StoreRecoveryTest {
         other.startAlone(0);
         other.produce("t", List.of("value-c"));
         assertThat(other.read("t")).containsExactly("0=value-a", "2=value-c");
+    }
+
+    @Test
+    void aRebuildAfterARestoreDoesNotTakeTheRecordsOfACopy() throws Exception {
+        takeSnapshot();
+        produceCold(node, "t", "value-b");
+        other.startAlone(0);
+        produceCold(other, "t", "value-x");
+        other.loseDisk(0);
+        assertThat(run(node, "remote sync --take-over")).contains("is up to date");
+        produceCold(node, "t", "value-c");
+        run(node, "backup create --local-only " + folder.resolve("backup"));
+        node.stop(0);
+        for (Path index : objectsWith(bucket, "MRIX")) {
+            Files.delete(index);
+        }
+
+        other.member(0).restore(folder.resolve("backup"));
+        other.startAlone(0);
+        assertThat(run(other, "remote sync")).contains("has claimed the store");
+        assertThat(run(other, "remote rebuild --apply --take-over")).contains("no record is lost");
+        assertThat(other.read("t")).containsExactly("0=value-a", "1=value-b", "2=value-c");
     }
 }

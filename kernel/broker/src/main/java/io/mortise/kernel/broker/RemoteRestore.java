@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.backup.RemoteBackups;
+import io.mortise.kernel.metadata.ForeignEpochs;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -106,6 +107,8 @@ final class RemoteRestore {
                     summary,
                     List.of(
                             claims.toRecord(),
+                            ForeignEpochs.afterTakeOver(summary.image(), claims.takeOverEpoch())
+                                    .toRecord(),
                             new MetadataRecord.ProducerIdsTaken(
                                     summary.image().nextProducerId() + PRODUCER_ID_MARGIN)));
         } catch (StoreUnavailableException e) {

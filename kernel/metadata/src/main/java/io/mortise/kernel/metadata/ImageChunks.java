@@ -35,7 +35,8 @@ public final class ImageChunks {
                 it ->
                         it instanceof RemoteRootPut
                                 || (it instanceof DefinitionPut put
-                                        && put.plugin().equals(RemoteClaims.OWNER)));
+                                        && put.plugin().equals(RemoteClaims.OWNER)
+                                        && !put.name().equals(ForeignEpochs.NAME)));
         roots.stream()
                 .filter(it -> image.topic(new TopicId(it.topic())) != null)
                 .forEach(records::add);

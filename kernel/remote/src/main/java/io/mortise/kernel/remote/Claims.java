@@ -5,6 +5,7 @@ package io.mortise.kernel.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.metadata.ForeignEpochs;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -191,13 +193,12 @@ public final class Claims {
     }
 
     boolean hasObjects(String prefix) throws IOException {
+        return hasKey(prefix, key -> StoreKeys.epoch(key) != StoreKeys.FOREIGN);
+    }
+
+    private boolean hasKey(String prefix, Predicate<String> wanted) throws IOException {
         var found = new AtomicBoolean();
-        access.store()
-                .list(
-                        prefix,
-                        key ->
-                                found.compareAndSet(
-                                        false, StoreKeys.epoch(key) != StoreKeys.FOREIGN));
+        access.store().list(prefix, key -> found.compareAndSet(false, wanted.test(key)));
         return found.get();
     }
 
@@ -229,8 +230,10 @@ public final class Claims {
     /** Claims the store from another broker, if it has every object that this one needs. */
     CompletionStage<?> takeOver() throws IOException {
         MonitoredStore.Attachment attachment = access.store().attachment();
-        boolean neverClaimed = RemoteClaims.of(access.metadata().image()).keys().isEmpty();
+        List<String> own = RemoteClaims.of(access.metadata().image()).keys();
+        boolean neverClaimed = own.isEmpty();
         if (access.storedBytes() == 0
+                && !hasKey(StoreKeys.EPOCHS, own::contains)
                 && (hasObjects(StoreKeys.LOGS)
                         || (neverClaimed && hasObjects(StoreKeys.BACKUPS)))) {
             throw new RefusedException(
@@ -314,12 +317,20 @@ public final class Claims {
 
     private List<MetadataRecord> records(MetadataImage image, RemoteClaims next) {
         long epoch = epochOf(next.keys());
-        if (!graceDue || epoch == 1) { // The first claim finds an empty store.
-            return List.of(next.toRecord());
+        if (epoch == 1) { // The first claim finds an empty store.
+            return List.of(next.toRecord(), ForeignEpochs.NONE.toRecord());
         }
-        RemoteGrace before =
-                epoch == next.takeOverEpoch() ? RemoteGrace.NONE : RemoteGrace.of(image);
-        return List.of(next.toRecord(), before.restart(epoch, clock.wallMillis()).toRecord());
+        if (epoch == next.takeOverEpoch()) {
+            return List.of(
+                    next.toRecord(),
+                    RemoteGrace.NONE.restart(epoch, clock.wallMillis()).toRecord(),
+                    ForeignEpochs.afterTakeOver(image, epoch).toRecord());
+        }
+        return graceDue
+                ? List.of(
+                        next.toRecord(),
+                        RemoteGrace.of(image).restart(epoch, clock.wallMillis()).toRecord())
+                : List.of(next.toRecord());
     }
 
     private CompletionStage<?> confirm() throws IOException {

@@ -247,6 +247,9 @@ final class Cycles {
     private CompletionStage<?> backUp(Claims.Claim claim) throws IOException {
         long beginNanos = clock.nanoTime();
         backupVersion = environment.owner().backupVersion();
+        if (grace.alarm() != null) {
+            return Tasks.done(); // A restore must find the original's backup.
+        }
         return environment
                 .owner()
                 .backUp(claim.epoch())

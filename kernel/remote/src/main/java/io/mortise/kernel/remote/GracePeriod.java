@@ -79,9 +79,10 @@ final class GracePeriod {
         return found == null
                 ? null
                 : found
-                        + ". No object from before the start is deleted. If this broker is a copy,"
-                        + " stop it, and run 'mortise remote sync --take-over' on the original. To"
-                        + " give the newer records up, run that command here";
+                        + ". This broker writes no backups, and deletes no object from before its"
+                        + " start. If it is a copy, stop it, and run 'mortise remote sync"
+                        + " --take-over' on the original. To give the newer records up, run that"
+                        + " command here";
     }
 
     /**

@@ -4,6 +4,7 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.compaction.CompactionPoint;
+import io.mortise.kernel.metadata.ForeignEpochs;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.LogId;
@@ -51,7 +52,7 @@ public final class Rebuild {
     /**
      * The plan for one partition, as the API shows it.
      *
-     * @param complete true if no record is lost or returns
+     * @param complete true if no record is lost, replaced or revived
      * @param gaps the first ranges of the {@code missingOffsets}
      */
     public record Row(
@@ -133,7 +134,9 @@ public final class Rebuild {
                         root.start(),
                         root.localStart(),
                         root.end(),
-                        log::leaderEpochAt);
+                        log.isCompactedInStore(),
+                        log::leaderEpochAt,
+                        ForeignEpochs.of(access.metadata().image())::includes);
         IndexRebuild.Plan plan =
                 root.manifest().hasObjects() ? index.plan(target, maxObjects) : null;
         if (plan == null) {
@@ -150,7 +153,7 @@ public final class Rebuild {
                         plan.fault(),
                         root.manifest().bytes(),
                         plan.bytes(),
-                        plan.exact() || (plan.gaps().isEmpty() && !log.isCompactedInStore()),
+                        plan.complete(),
                         plan.gaps().stream().mapToLong(it -> it.to() - it.from()).sum(),
                         plan.gaps().stream().limit(MAX_REPORTED_GAPS).toList()));
         return plan;

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +29,14 @@ import java.util.stream.Gatherers;
  * folder.
  *
  * <p>Those may overlap, because uploads are repeated and compaction replaces objects. For each
- * offset, the newest object from before the lost manifest wins. Later objects only fill what is
- * left. A batch whose leader epoch differs from the log's at its offset is never used: it was
- * written by a copy of the broker, or lost in a power failure.
+ * offset, the newest object that this broker wrote before the lost manifest wins. The objects of
+ * other brokers and of later states may have other records. They fill what is left only in a
+ * compacted log, where they may have replaced the originals. A batch whose leader epoch differs
+ * from the log's at its offset is never used.
  */
 final class IndexRebuilder implements IndexRebuild {
     private static final int PARALLEL_DOWNLOADS = 4;
+    private static final int PARALLEL_PROBES = 16;
 
     /** Objects from this size on are downloaded one at a time. */
     private static final int LARGE_BYTES = 14 << 20;
@@ -64,6 +67,11 @@ final class IndexRebuilder implements IndexRebuild {
     private final StoredObjects objects;
     private final Map<String, List<Piece>> examined = new HashMap<>();
 
+    /** The data objects that the first plan has found to be shorter than their index says. */
+    private final Set<String> incomplete = new HashSet<>();
+
+    private boolean probed;
+
     // The last plan.
     private final List<IndexEntry> kept = new ArrayList<>();
     private final List<IndexRebuild.Range> holes = new ArrayList<>();
@@ -81,6 +89,10 @@ final class IndexRebuilder implements IndexRebuild {
 
     private static boolean isLater(ObjectName name, IndexRebuild.Target target) {
         return ObjectName.BY_AGE.compare(name, nameOf(target.manifest().name())) > 0;
+    }
+
+    private static boolean isForeign(ObjectName name, IndexRebuild.Target target) {
+        return isLater(name, target) || target.foreignEpochs().test(name.epoch());
     }
 
     @Override
@@ -105,11 +117,15 @@ final class IndexRebuilder implements IndexRebuild {
                         new IndexRebuild.Range(0, target.end()),
                         target,
                         unindexed));
+        probed = true;
         if (holes.isEmpty()) {
             return null;
         }
         List<String> keys =
-                unindexed.stream().filter(it -> nameOf(it).mayBe(ObjectName.Kind.DATA)).toList();
+                unindexed.stream()
+                        .filter(it -> nameOf(it).mayBe(ObjectName.Kind.DATA))
+                        .filter(it -> target.compacted() || !isForeign(nameOf(it), target))
+                        .toList();
         if (keys.size() > maxObjects) {
             throw new IOException(
                     "%d objects must be examined, but the heap has room for %d. Rebuild one topic at a time, or raise the heap"
@@ -133,6 +149,9 @@ final class IndexRebuilder implements IndexRebuild {
         if (entries.isEmpty()) {
             addHole(range, "the index object " + key + (exists ? " is damaged" : " is missing"));
         }
+        if (!probed) {
+            probe(entries, unindexed);
+        }
         List<IndexEntry> intact = new ArrayList<>();
         for (IndexEntry entry : entries) {
             var offsets = new IndexRebuild.Range(entry.baseOffset(), entry.endOffset());
@@ -140,6 +159,8 @@ final class IndexRebuilder implements IndexRebuild {
                 int holesBefore = holes.size();
                 List<IndexEntry> listed = intactEntries(entry.key(), offsets, target, unindexed);
                 intact.addAll(holes.size() == holesBefore ? List.of(entry) : listed);
+            } else if (incomplete.contains(entry.key()) && entry.endOffset() > target.start()) {
+                addHole(offsets, "the object " + entry.key() + " is incomplete");
             } else if (unindexed.remove(entry.key()) || entry.endOffset() <= target.start()) {
                 intact.add(entry);
             } else {
@@ -147,6 +168,19 @@ final class IndexRebuilder implements IndexRebuild {
             }
         }
         return intact;
+    }
+
+    private void probe(List<IndexEntry> entries, Set<String> listed) throws IOException {
+        var data = entries.stream().filter(it -> !it.isPage() && listed.contains(it.key()));
+        for (List<IndexEntry> group :
+                data.gather(Gatherers.windowFixed(PARALLEL_PROBES)).toList()) {
+            var probes = group.stream().map(objects.files()::probe).toList().iterator();
+            for (IndexEntry entry : group) {
+                if (!probes.next().await()) {
+                    incomplete.add(entry.key());
+                }
+            }
+        }
     }
 
     private void addHole(IndexRebuild.Range range, String cause) {
@@ -171,14 +205,20 @@ final class IndexRebuilder implements IndexRebuild {
         if (newest == null || !examined.isEmpty()) {
             return;
         }
+        List<IndexEntry> own = new ArrayList<>();
         for (IndexEntry listed : objects.indexIfIntact(newest)) {
-            for (IndexEntry entry :
-                    listed.isPage() ? objects.indexIfIntact(listed.key()) : List.of(listed)) {
-                if (unindexed.contains(entry.key()) && !isLater(nameOf(entry.key()), target)) {
-                    examined.put(entry.key(), List.of(Piece.of(entry)));
-                }
-            }
+            (listed.isPage() ? objects.indexIfIntact(listed.key()) : List.of(listed))
+                    .stream()
+                            .filter(
+                                    it ->
+                                            unindexed.contains(it.key())
+                                                    && !isForeign(nameOf(it.key()), target))
+                            .forEach(own::add);
         }
+        probe(own, unindexed);
+        own.stream()
+                .filter(it -> !incomplete.contains(it.key()))
+                .forEach(it -> examined.put(it.key(), List.of(Piece.of(it))));
     }
 
     private void examineAll(List<String> keys, IndexRebuild.Target target) throws IOException {
@@ -242,7 +282,7 @@ final class IndexRebuilder implements IndexRebuild {
                 keys.stream()
                         .flatMap(it -> examined.getOrDefault(it, List.of()).stream())
                         .sorted(
-                                Comparator.comparing((Piece it) -> isLater(it.name, target))
+                                Comparator.comparing((Piece it) -> isForeign(it.name, target))
                                         .thenComparing(Piece::name, ObjectName.BY_AGE.reversed())
                                         .thenComparingDouble(Piece::density))
                         .toList();
@@ -266,7 +306,7 @@ final class IndexRebuilder implements IndexRebuild {
         Predicate<Piece> wasIndexed =
                 it ->
                         it.entry != null
-                                && !isLater(it.name, target)
+                                && !isForeign(it.name, target)
                                 && it.run.endOffset() >= target.manifest().oldestEnd();
         if (bytes(wasIndexed) == target.manifest().bytes()) {
             pieces.removeIf(wasIndexed.negate());
@@ -274,6 +314,7 @@ final class IndexRebuilder implements IndexRebuild {
                     fault,
                     target.manifest().bytes(),
                     target.end(),
+                    true,
                     true,
                     List.of(),
                     examined.size());
@@ -285,7 +326,13 @@ final class IndexRebuilder implements IndexRebuild {
         long end = local.isEmpty() ? target.end() : local.getFirst().from();
         kept.removeIf(it -> it.baseOffset() >= end);
         pieces.removeIf(it -> it.run.baseOffset() >= end || it.run.endOffset() <= target.start());
-        return new IndexRebuild.Plan(fault, bytes(_ -> true), end, false, gaps, examined.size());
+        long bytes = bytes(_ -> true);
+        boolean shortened = end < target.end() || target.manifest().oldestEnd() <= target.start();
+        boolean complete =
+                gaps.isEmpty()
+                        && !target.compacted()
+                        && (shortened || bytes == target.manifest().bytes());
+        return new IndexRebuild.Plan(fault, bytes, end, false, complete, gaps, examined.size());
     }
 
     private long bytes(Predicate<Piece> counted) {

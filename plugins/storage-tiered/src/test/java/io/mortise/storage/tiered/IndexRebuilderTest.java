@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -38,19 +39,24 @@ class IndexRebuilderTest {
     private static final String PREFIX = "logs/t/0/";
     private static final int BATCH_BYTES = BatchHeader.SIZE + 100;
     private static final int LEADER_EPOCH = 3;
+    private static final long FOREIGN_EPOCH = 2;
 
     private final Set<String> downloaded = new HashSet<>();
     private final MemoryObjectStore store =
             new MemoryObjectStore() {
                 @Override
                 public byte[] read(String key, long position, int maxLength) throws IOException {
-                    downloaded.add(key);
+                    if (maxLength > 1) {
+                        downloaded.add(key);
+                    }
                     return super.read(key, position, maxLength);
                 }
             };
     private final Random random = new Random(1);
     private Manifest manifest = Manifest.NONE;
     private long version;
+    private long epoch = 1;
+    private boolean compacted;
 
     /** Opens a tier with empty caches, and objects of ten batches. */
     private Tier tier() throws IOException {
@@ -91,7 +97,7 @@ class IndexRebuilderTest {
                 .filter(it -> it % step == 0)
                 .forEach(it -> all.put(batch(it, leaderEpoch)));
         return tier().log(PREFIX, manifest, 0, ++version)
-                .replace(from, to, all.flip(), 1)
+                .replace(from, to, all.flip(), epoch)
                 .manifest();
     }
 
@@ -111,7 +117,14 @@ class IndexRebuilderTest {
     }
 
     private IndexRebuild.Target target(long localStart, long end) {
-        return new IndexRebuild.Target(manifest, 0, localStart, end, _ -> LEADER_EPOCH);
+        return new IndexRebuild.Target(
+                manifest,
+                0,
+                localStart,
+                end,
+                compacted,
+                _ -> LEADER_EPOCH,
+                it -> it == FOREIGN_EPOCH);
     }
 
     private IndexRebuild.Plan rebuild(long localStart, long end) throws IOException {
@@ -120,7 +133,7 @@ class IndexRebuilderTest {
         IndexRebuild.Plan plan = requireNonNull(rebuild.plan(target(localStart, end), 1_000));
         assertThat(store.objects().keySet()).isEqualTo(before);
         assertThat(rebuild.plan(target(localStart, end), 1_000)).isEqualTo(plan);
-        manifest = rebuild.write(2, ++version);
+        manifest = rebuild.write(9, ++version);
         assertThat(manifest.bytes()).isEqualTo(plan.bytes());
         assertThat(rebuild.plan(target(localStart, plan.end()), 1_000)).isNull();
         return plan;
@@ -153,6 +166,7 @@ class IndexRebuilderTest {
 
     @Test
     void doesNotReviveWhatACompactionHasRemoved() throws IOException {
+        compacted = true;
         append(0, 100);
         manifest = write(10, 70, 3, LEADER_EPOCH);
         loseIndexes();
@@ -174,7 +188,7 @@ class IndexRebuilderTest {
         manifest =
                 new Manifest(
                         "1-" + "0".repeat(16), manifest.bytes(), 99, 10, manifest.oldestBytes(), 0);
-        assertThat(rebuild(100, 100).gaps()).isEmpty();
+        assertThat(rebuild(100, 100).complete()).isTrue();
         assertOffsets(100, _ -> true);
     }
 
@@ -200,6 +214,7 @@ class IndexRebuilderTest {
 
     @Test
     void cutsALaterCompactionAtTheEndOfTheLog() throws IOException {
+        compacted = true;
         append(0, 50);
         Manifest older = manifest;
         append(50, 100);
@@ -207,7 +222,7 @@ class IndexRebuilderTest {
         write(40, 60, 2, LEADER_EPOCH);
         store.delete(replaced);
         manifest = older;
-        assertThat(rebuild(50, 50).exact()).isFalse();
+        assertThat(rebuild(50, 50).complete()).isFalse();
         assertOffsets(50, it -> it < 40 || it % 2 == 0);
     }
 
@@ -236,5 +251,28 @@ class IndexRebuilderTest {
                                         .rebuild(PREFIX)
                                         .plan(target(100, 100), 9))
                 .hasMessageContaining("10 objects must be examined");
+    }
+
+    @Test
+    void ignoresTheEpochsOfAnotherBrokerEvenIfItsLeaderEpochIsTheSame() throws IOException {
+        append(0, 50);
+        epoch = FOREIGN_EPOCH;
+        write(20, 50, 2, LEADER_EPOCH);
+        epoch++;
+        append(50, 60);
+        loseIndexes();
+        assertThat(rebuild(60, 60).exact()).isTrue();
+        assertOffsets(60, _ -> true);
+    }
+
+    @Test
+    void keepsTheIntactBatchesOfAnObjectThatIsCutOff() throws IOException {
+        append(0, 30);
+        store.objects()
+                .computeIfPresent(
+                        keys(ObjectName.Kind.DATA).get(1),
+                        (_, whole) -> Arrays.copyOf(whole, 4 * BATCH_BYTES + 70));
+        assertThat(rebuild(30, 30).gaps()).containsExactly(new IndexRebuild.Range(14, 20));
+        assertOffsets(30, it -> it < 14 || it >= 20);
     }
 }

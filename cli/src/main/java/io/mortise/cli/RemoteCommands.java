@@ -158,10 +158,11 @@ final class RemoteCommands {
                         partitions.valueStream().allMatch(it -> it.path("complete").asBoolean());
                 if (fenced) {
                     out().println(
-                                    "Another broker, or a newer state of this one, has claimed the"
-                                        + " store. A take-over fences it, and deletes its newer"
-                                        + " records after a day. To keep those of its last backup,"
-                                        + " use 'mortise backup restore --remote' instead.");
+                                    "This broker is fenced; first check the cause with 'mortise"
+                                        + " remote status'. A take-over fences any other broker,"
+                                        + " and deletes its records after a day. To keep those of"
+                                        + " its last backup, use 'mortise backup restore --remote'"
+                                        + " instead.");
                 }
                 out().println(
                                 "Nothing was changed. To rebuild, add --apply"

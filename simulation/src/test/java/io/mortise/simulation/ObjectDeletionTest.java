@@ -175,4 +175,39 @@ final class ObjectDeletionTest {
         sync(false);
         assertThat(bucket.keys("logs/")).isEmpty();
     }
+
+    @Test
+    void aCopyThatHasGrownWithoutItsStoreStillFindsNewerObjects() throws IOException {
+        TieredNode copy = node.snapshot();
+        node.append("live");
+        node.runSeconds(2);
+        node.kill();
+        node = copy;
+        bucket.disconnect();
+        node.restart();
+        for (int i = 0; i < 5; i++) {
+            node.append("live");
+            node.append("new-" + i);
+        }
+        node.kill();
+        bucket.heal();
+        node.restart();
+        sync(false);
+        assertThat(node.service().newerObjects()).contains("that this broker lacks");
+    }
+
+    @Test
+    void aCopyThatDeletesTheTopicAtOnceStillFindsItsNewerObjects() throws IOException {
+        TieredNode copy = node.snapshot();
+        node.append("live");
+        node.runSeconds(2);
+        node.kill();
+        node = copy;
+        bucket.disconnect();
+        node.restart();
+        node.delete("live");
+        bucket.heal();
+        sync(false);
+        assertThat(node.service().newerObjects()).contains("topic 'live'");
+    }
 }

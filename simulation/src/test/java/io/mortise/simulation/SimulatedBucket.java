@@ -95,6 +95,11 @@ final class SimulatedBucket {
         }
     }
 
+    /** Makes every request fail, until {@link #heal}. */
+    void disconnect() {
+        failurePercent = 100;
+    }
+
     /** Makes every put fail, until an object of a log is deleted. */
     void fill() {
         fullAtDeletions = deletions;

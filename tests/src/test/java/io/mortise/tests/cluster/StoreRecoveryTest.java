@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,10 +59,13 @@ class StoreRecoveryTest {
 
     /** Copies the disk of the node, which is idle. */
     private void takeSnapshot() throws Exception {
-        Files.createDirectories(other.data(0));
+        copy(node.data(0), other.data(0));
+    }
+
+    private static void copy(Path from, Path to) throws Exception {
+        Files.createDirectories(to);
         assertThat(
-                        new ProcessBuilder(
-                                        "cp", "-a", node.data(0) + "/.", other.data(0).toString())
+                        new ProcessBuilder("cp", "-a", from + "/.", to.toString())
                                 .inheritIO()
                                 .start()
                                 .waitFor())
@@ -147,6 +152,29 @@ class StoreRecoveryTest {
         Files.move(right, bucket, StandardCopyOption.ATOMIC_MOVE);
         awaitCold(node, "t");
         assertThat(node.read("t")).containsExactly("0=value-a", "1=value-b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOlderCopyOfTheStoreGetsNoUploads(boolean ofEarlierCycle) throws Exception {
+        copy(bucket, folder.resolve("copy"));
+        produceCold(node, "t", "value-b");
+        if (ofEarlierCycle) {
+            sync(node);
+        }
+        run(node, "plugin stop storage-directory");
+        Files.move(bucket, folder.resolve("right"));
+        Files.move(folder.resolve("copy"), bucket);
+        List<Path> before = objectsWith(bucket, "");
+        node.produce("t", List.of("value-c"));
+        run(node, "plugin start storage-directory");
+        assertThat(run(node, "remote sync")).contains("an older copy");
+        assertThat(objectsWith(bucket, "")).isEqualTo(before);
+
+        Files.move(bucket, folder.resolve("copy"));
+        Files.move(folder.resolve("right"), bucket);
+        sync(node);
+        assertThat(node.read("t")).containsExactly("0=value-a", "1=value-b", "2=value-c");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.remote.RemoteAccess;
+import io.mortise.kernel.remote.SpaceReserve;
 import io.mortise.kernel.remote.StoreMonitor;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PluginResources;
@@ -61,11 +62,13 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
     Registration open(LogHost logs) throws InterruptedException {
         logs.useRemote(access);
         startPlugins();
+        var reserve = new SpaceReserve(files);
         return environment
                 .scheduler()
                 .repeat(
                         () -> {
                             if (isInUse()) {
+                                reserve.adjust();
                                 monitor.probe();
                             }
                         },

@@ -24,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -156,11 +154,19 @@ public final class Claims {
      */
     long verify() throws IOException {
         MonitoredStore.Attachment attachment = access.store().attachment();
+        // A claim may be made during the listing.
+        List<String> own = new ArrayList<>(RemoteClaims.of(access.metadata().image()).keys());
         List<String> newest = newest(access.store());
-        if (!RemoteClaims.of(access.metadata().image()).keys().containsAll(newest)) {
+        own.addAll(RemoteClaims.of(access.metadata().image()).keys());
+        if (!own.containsAll(newest)) {
             throw fence(
-                    "another broker, or a newer state of this one, has claimed the store with "
-                            + newest.getLast());
+                    !own.isEmpty() && epochOf(newest) < StoreKeys.epoch(own.getFirst())
+                            ? "the store is an older copy, or another broker has claimed the store"
+                                    + " with "
+                                    + newest.getLast()
+                            : "another broker, or a newer state of this one, has claimed the store"
+                                    + " with "
+                                    + newest.getLast());
         }
         if (newest.isEmpty() && (held != null || access.storedBytes() > 0)) {
             throw fence(
@@ -169,6 +175,17 @@ public final class Claims {
         }
         if (newest.isEmpty() && (hasObjects(StoreKeys.BACKUPS) || hasObjects(StoreKeys.LOGS))) {
             throw fence("the store has the objects of another broker");
+        }
+        if (!access.store().isWritable()) {
+            List<String> lacking =
+                    new StoreAudit(access, access.metadata().image())
+                            .findWithoutLastUpload(epochOf(newest), tasks.scheduler());
+            if (!lacking.isEmpty()) {
+                throw fence(
+                        "the store lacks the last upload of "
+                                + lacking.getFirst()
+                                + ", so it may be an older copy");
+            }
         }
         setWritable(attachment, true);
         return epochOf(newest);
@@ -193,13 +210,8 @@ public final class Claims {
     }
 
     boolean hasObjects(String prefix) throws IOException {
-        return hasKey(prefix, key -> StoreKeys.epoch(key) != StoreKeys.FOREIGN);
-    }
-
-    private boolean hasKey(String prefix, Predicate<String> wanted) throws IOException {
-        var found = new AtomicBoolean();
-        access.store().list(prefix, key -> found.compareAndSet(false, wanted.test(key)));
-        return found.get();
+        return StoreKeys.anyMatch(
+                access.store(), prefix, key -> StoreKeys.epoch(key) != StoreKeys.FOREIGN);
     }
 
     /** Claims the next epoch. No upload may be in progress. */
@@ -233,7 +245,7 @@ public final class Claims {
         List<String> own = RemoteClaims.of(access.metadata().image()).keys();
         boolean neverClaimed = own.isEmpty();
         if (access.storedBytes() == 0
-                && !hasKey(StoreKeys.EPOCHS, own::contains)
+                && !StoreKeys.anyMatch(access.store(), StoreKeys.EPOCHS, own::contains)
                 && (hasObjects(StoreKeys.LOGS)
                         || (neverClaimed && hasObjects(StoreKeys.BACKUPS)))) {
             throw new RefusedException(
@@ -339,10 +351,22 @@ public final class Claims {
         put(access.store(), claim.key);
         verify(); // A copy of this broker may have claimed the same epoch at the same time.
         firstEpoch = Math.min(firstEpoch, claim.epoch());
-        unconfirmed = null;
-        fencing = null;
-        held = claim;
-        return Tasks.done();
+        // From now on, a store that ends with an earlier claim is an older copy.
+        return update(
+                        now ->
+                                new RemoteClaims(
+                                        now.keys().stream()
+                                                .filter(it -> StoreKeys.epoch(it) >= claim.epoch())
+                                                .toList(),
+                                        now.shared(),
+                                        now.takeOverEpoch(),
+                                        now.takeOverMillis()))
+                .thenRun(
+                        () -> {
+                            unconfirmed = null;
+                            fencing = null;
+                            held = claim;
+                        });
     }
 
     private static void put(ObjectStore store, String key) throws IOException {
@@ -351,19 +375,17 @@ public final class Claims {
 
     /** Records that all voters use the same store. */
     CompletionStage<?> markShared() {
+        return update(
+                now ->
+                        new RemoteClaims(
+                                now.keys(), true, now.takeOverEpoch(), now.takeOverMillis()));
+    }
+
+    private CompletionStage<?> update(UnaryOperator<RemoteClaims> change) {
         return access.metadata()
                 .change(
-                        image -> {
-                            RemoteClaims now = RemoteClaims.of(image);
-                            return new Metadata.Change<>(
-                                    List.of(
-                                            new RemoteClaims(
-                                                            now.keys(),
-                                                            true,
-                                                            now.takeOverEpoch(),
-                                                            now.takeOverMillis())
-                                                    .toRecord()),
-                                    true);
-                        });
+                        image ->
+                                Metadata.Change.of(
+                                        List.of(change.apply(RemoteClaims.of(image)).toRecord())));
     }
 }

@@ -4,7 +4,6 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.metadata.RemoteGrace;
 
@@ -34,16 +33,16 @@ final class GracePeriod {
     private final TierEnvironment environment;
     private final RemoteAccess access;
     private final Claims claims;
-    private final MetadataImage atStart;
+    private final NewerObjects newer;
 
     /** The period for which this node has searched the store for newer objects. */
     private long searchedEpoch;
 
-    GracePeriod(TierEnvironment environment, Claims claims) {
+    GracePeriod(TierEnvironment environment, Claims claims, NewerObjects newer) {
         this.environment = environment;
         this.access = environment.access();
         this.claims = claims;
-        this.atStart = access.metadata().image();
+        this.newer = newer;
     }
 
     private RemoteGrace state() {
@@ -97,7 +96,7 @@ final class GracePeriod {
         // A take-over gives up all earlier objects, and this node's own are not newer than it.
         long from = RemoteClaims.of(access.metadata().image()).takeOverEpoch();
         long to = Math.min(grace.epoch(), claims.firstEpoch());
-        String found = from < to ? new NewerObjects(environment, atStart).find(from, to) : null;
+        String found = from < to ? newer.find(from, to) : null;
         if (found != null) {
             return commit(grace.withNewerObject(found))
                     .thenRun(() -> LOG.warn("Check the object store: {}", alarm()));
@@ -133,6 +132,6 @@ final class GracePeriod {
     }
 
     private CompletionStage<?> commit(RemoteGrace next) {
-        return access.metadata().change(_ -> new Metadata.Change<>(List.of(next.toRecord()), true));
+        return access.metadata().change(_ -> Metadata.Change.of(List.of(next.toRecord())));
     }
 }

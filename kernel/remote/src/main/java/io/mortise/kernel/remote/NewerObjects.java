@@ -7,38 +7,62 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.spi.LogId;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.tiered.Manifest;
 import io.mortise.spi.tiered.ObjectName;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One search for an object that a later state of this broker has written, which shows that it was
+ * Searches for an object that a later state of this broker has written, which shows that it was
  * started from a copy or an older snapshot of its disks. Such an object has a later version of the
- * metadata in its name, or is a manifest that ends beyond its log. Not thread-safe; blocks.
+ * metadata in its name, or is a manifest whose last record its log does not have. Not thread-safe;
+ * blocks.
  */
 final class NewerObjects {
     private final TierEnvironment environment;
     private final MetadataImage atStart;
+
+    /** The end offsets at the activation of the logs that have been deleted since, by folder. */
+    private final Map<String, Long> deletedEnds = new ConcurrentHashMap<>();
 
     /** The newest objects of the current folder that may be manifests. */
     private final List<String> manifests = new ArrayList<>();
 
     private @Nullable String found;
 
-    /** Creates a search that compares with the metadata at this node's activation. */
-    NewerObjects(TierEnvironment environment, MetadataImage atStart) {
+    /** Call it at the activation, with whose metadata the searches compare. */
+    NewerObjects(TierEnvironment environment) {
         this.environment = environment;
-        this.atStart = atStart;
+        this.atStart = environment.access().metadata().image();
+    }
+
+    /** Called on the metadata's thread, while the topic still has its logs. */
+    void beforeDeletion(TopicId id) {
+        TopicEntry topic = atStart.topic(id);
+        for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+            String folder = StoreKeys.ofPartition(id, i);
+            TieredLog log = logOf(folder);
+            if (log != null) {
+                deletedEnds.put(folder, log.endAtLeadership());
+            }
+        }
     }
 
     /** Describes such an object from one epoch up to another (exclusive), or returns null. */
     @Nullable String find(long fromEpoch, long toEpoch) throws IOException {
+        found = null;
+        manifests.clear();
         environment
                 .access()
                 .store()
@@ -85,24 +109,48 @@ final class NewerObjects {
 
     private void readManifests() throws IOException {
         for (String key : manifests) {
-            long logEnd = logEnd(key);
+            TieredLog log = logOf(key);
+            long logEnd =
+                    log == null
+                            ? deletedEnds.getOrDefault(StoreKeys.folder(key), -1L)
+                            : log.endAtLeadership();
             if (found != null
                     || logEnd < 0
                     || key.endsWith("/" + StoreKeys.root(atStart, key).manifest().name())) {
                 continue;
             }
             long end = environment.access().inspector().indexEnd(key);
-            if (end > logEnd) {
+            if (end > logEnd
+                    || (log != null && end > 0 && hasOtherLeaderEpoch(key, end - 1, log))) {
                 found =
-                        "the object %s has the offsets up to %d of %s, which continued at offset %d when this broker started"
-                                .formatted(key, end - 1, label(key), logEnd);
+                        "the object %s has records of %s, up to offset %d, that this broker lacks"
+                                .formatted(key, label(key), end - 1);
             }
         }
         manifests.clear();
     }
 
-    /** Returns the end of a key's log at the activation, or -1 if that is unknown. */
-    private long logEnd(String key) {
+    /** The log may have grown in an earlier run that could not reach the store. */
+    private boolean hasOtherLeaderEpoch(String key, long offset, TieredLog log) throws IOException {
+        String folder = StoreKeys.folder(key);
+        int own = log.leaderEpochAt(offset);
+        if (own < 0 || offset < StoreKeys.root(atStart, key).end()) {
+            return false;
+        }
+        var manifest = new Manifest(key.substring(folder.length()), 0, -1, 0, 0, 0);
+        try {
+            ByteBuffer batch =
+                    environment.access().tier().log(folder, manifest).read(offset, offset + 1, 1);
+            return BatchHeader.recordCount(batch, 0) > 0
+                    && BatchHeader.leaderEpoch(batch, 0) != own;
+        } catch (StoreUnavailableException e) {
+            throw e;
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private @Nullable TieredLog logOf(String key) {
         TopicEntry topic = StoreKeys.topic(atStart, key);
         Partition log =
                 topic == null
@@ -116,7 +164,7 @@ final class NewerObjects {
                                                 StoreKeys.partition(key),
                                                 0,
                                                 0));
-        return log == null ? -1 : TieredLog.of(log).endAtLeadership();
+        return log == null ? null : TieredLog.of(log);
     }
 
     private String label(String key) {

@@ -186,7 +186,7 @@ public final class Rebuild {
                                             .inOrder(
                                                     () -> apply(entry.getKey(), entry.getValue())));
         }
-        return last;
+        return last.thenRun(access::clearReadFault);
     }
 
     private CompletionStage<?> apply(TieredLog log, IndexRebuild index) throws IOException {

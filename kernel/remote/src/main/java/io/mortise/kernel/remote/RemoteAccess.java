@@ -154,6 +154,10 @@ public final class RemoteAccess implements RemoteLogs {
         }
     }
 
+    void clearReadFault() {
+        readFault = null;
+    }
+
     /** Describes a recent read that has failed although the store has answered, or returns null. */
     @Nullable String readFault() {
         ReadFault fault = readFault;

@@ -7,16 +7,21 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.tiered.ObjectName;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 
@@ -91,9 +96,59 @@ public final class StoreAudit {
      * indexes.
      */
     public List<String> findMissing(Scheduler scheduler) {
+        return findInParallel(scheduler, this::firstMissing);
+    }
+
+    /**
+     * Names the partitions that have uploaded in an epoch, and of whose last upload the store has
+     * nothing.
+     */
+    List<String> findWithoutLastUpload(long epoch, Scheduler scheduler) throws IOException {
+        try {
+            return findInParallel(
+                    scheduler,
+                    it -> lacksLastUpload(it, epoch) ? Optional.of(it.label) : Optional.empty());
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof UncheckedIOException failure) {
+                throw failure.getCause();
+            }
+            throw e;
+        }
+    }
+
+    private boolean lacksLastUpload(Stored partition, long epoch) {
+        String key = partition.folder + partition.root.manifest().name();
+        ObjectName manifest = ObjectName.parse(key);
+        try {
+            if (manifest == null || manifest.epoch() != epoch || exists(key)) {
+                return false;
+            }
+            // If only the manifest is lost, the other partitions continue.
+            return !StoreKeys.anyMatch(
+                    access.store(),
+                    partition.folder,
+                    it -> {
+                        ObjectName name = ObjectName.parse(it);
+                        return name != null && ObjectName.BY_AGE.compare(name, manifest) >= 0;
+                    });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean exists(String key) throws IOException {
+        try {
+            return access.store().read(key, 0, 1).length > 0;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    private List<String> findInParallel(
+            Scheduler scheduler, Function<Stored, Optional<String>> finder) {
         return partitions().stream()
                 .filter(it -> it.root.manifest().hasObjects())
-                .map(it -> new Tasks(scheduler).fork(() -> firstMissing(it)))
+                .map(it -> new Tasks(scheduler).fork(() -> finder.apply(it)))
                 .gather(Gatherers.windowFixed(PARALLEL_PARTITIONS))
                 .flatMap(List::stream)
                 .flatMap(it -> it.get().stream())

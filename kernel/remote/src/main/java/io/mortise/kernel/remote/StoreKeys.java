@@ -19,6 +19,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -112,5 +114,13 @@ public final class StoreKeys {
                 .filter(it -> it.contains(COMPLETE) && keys.contains(ofBackupPart(it, 0)))
                 .max(Comparator.comparingLong(StoreKeys::epoch))
                 .orElse(null);
+    }
+
+    /** Returns true if a key below a prefix passes a test. */
+    static boolean anyMatch(ObjectStore store, String prefix, Predicate<String> wanted)
+            throws IOException {
+        var found = new AtomicBoolean();
+        store.list(prefix, key -> found.compareAndSet(false, wanted.test(key)));
+        return found.get();
     }
 }

@@ -4,6 +4,8 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +42,7 @@ public final class TierService implements AutoCloseable {
     private final Claims claims;
     private final Rounds rounds;
     private final Registration deletions;
+    private final NewerObjects newer;
     private final GracePeriod grace;
     private final Cycles cycles;
     private volatile boolean closed;
@@ -51,20 +55,34 @@ public final class TierService implements AutoCloseable {
         this.tasks = environment.tasks();
         this.claims = new Claims(environment);
         this.rounds = new Rounds(environment, claims, garbage);
-        this.grace = new GracePeriod(environment, claims);
+        this.newer = new NewerObjects(environment);
+        this.grace = new GracePeriod(environment, claims, newer);
         this.cycles = new Cycles(environment, garbage, claims, rounds, grace);
-        this.deletions =
-                access.metadata()
-                        .onChange(
-                                (_, _, records) -> {
-                                    for (MetadataRecord record : records) {
-                                        if (record instanceof MetadataRecord.TopicDeleted deleted) {
-                                            garbage.addPrefix(
-                                                    StoreKeys.ofTopic(new TopicId(deleted.id())));
-                                        }
-                                    }
-                                });
+        this.deletions = access.metadata().onChange(new Deletions());
         environment.scheduler().execute(this::tick);
+    }
+
+    /** Follows the deletions of topics. */
+    private final class Deletions implements Metadata.Listener {
+        @Override
+        public void changing(
+                MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
+            forEachTopic(records, newer::beforeDeletion);
+        }
+
+        @Override
+        public void changed(
+                MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
+            forEachTopic(records, id -> garbage.addPrefix(StoreKeys.ofTopic(id)));
+        }
+
+        private static void forEachTopic(List<MetadataRecord> records, Consumer<TopicId> action) {
+            for (MetadataRecord record : records) {
+                if (record instanceof MetadataRecord.TopicDeleted deleted) {
+                    action.accept(new TopicId(deleted.id()));
+                }
+            }
+        }
     }
 
     private boolean isReady() {

@@ -28,6 +28,14 @@ final class TieredBroker implements AutoCloseable {
     private final ServerProcess minio;
 
     TieredBroker(Path folder, int cycleSeconds) throws IOException, InterruptedException {
+        this(BrokerProcess.distribution(), folder, cycleSeconds, "");
+    }
+
+    /**
+     * Prepares the broker of a distribution, with one more entry in the section {@code plugins}.
+     */
+    TieredBroker(Path home, Path folder, int cycleSeconds, String plugin)
+            throws IOException, InterruptedException {
         Files.createDirectories(folder.resolve("minio/objects/cold"));
         int port = FreePorts.next();
         proxy = new S3FaultProxy(port);
@@ -35,6 +43,7 @@ final class TieredBroker implements AutoCloseable {
         proxy.failEvery(17);
         process =
                 new BrokerProcess(
+                        home,
                         Files.createDirectory(folder.resolve("broker")),
                         """
                         logs: {retentionCheckSeconds: 1}
@@ -42,8 +51,10 @@ final class TieredBroker implements AutoCloseable {
                         remoteStorage: {store: s3, cycleSeconds: %d}
                         plugins:
                           storage-s3: {endpoint: '%s', bucket: cold, accessKeyId: %s, secretAccessKey: %3$s}
+                          %4$s
                         """
-                                .formatted(cycleSeconds, proxy.endpoint(), MinioProcess.KEY));
+                                .formatted(
+                                        cycleSeconds, proxy.endpoint(), MinioProcess.KEY, plugin));
         api = new AdminClient(process);
         minio = MinioProcess.start(folder.resolve("minio"), port);
     }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +25,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tiered topics under kills and at volume. It prints rates and request counts. */
 @Tag("deep")
@@ -32,6 +37,8 @@ import java.util.stream.IntStream;
 @Tag("no-rerun")
 class TieredLoadTest {
     private static final String PADDING = "-" + "x".repeat(64 << 10);
+    private static final Pattern RANGED_GET =
+            Pattern.compile("(?s)GET (/cold/logs/\\S+).*Range: bytes=(\\d+)-(\\d+)");
 
     @TempDir private Path folder;
 
@@ -93,21 +100,133 @@ class TieredLoadTest {
                                 .toList();
                 all.forEach(CompletableFuture::join);
             }
-            assertThat(
-                            broker.proxy.requests().stream()
-                                    .filter(it -> it.startsWith("GET /cold/logs/"))
-                                    .map(
-                                            it ->
-                                                    it.lines()
-                                                            .filter(
-                                                                    line ->
-                                                                            line.matches(
-                                                                                    "GET .*|Range:"
-                                                                                        + " .*"))
-                                                            .toList()))
-                    .hasSizeGreaterThan(800)
-                    .doesNotHaveDuplicates();
+            List<Download> downloads = downloads(broker);
+            assertThat(downloads.stream().mapToLong(Download::bytes).sum())
+                    .isGreaterThan(800L << 20);
+            assertThat(downloads).hasSizeLessThan(300);
+            for (Download one : downloads) {
+                assertThat(downloads).filteredOn(one::overlaps).containsExactly(one);
+            }
         }
+    }
+
+    /** A request for the bytes of a data object from {@code first} to {@code last}. */
+    private record Download(String key, long first, long last) {
+        long bytes() {
+            return last - first + 1;
+        }
+
+        boolean overlaps(Download other) {
+            return key.equals(other.key) && first <= other.last && other.first <= last;
+        }
+    }
+
+    /** Omits the probes of one byte, and the requests for whole indexes. */
+    private static List<Download> downloads(TieredBroker broker) {
+        return broker.proxy.requests().stream()
+                .flatMap(it -> RANGED_GET.matcher(it).results())
+                .map(
+                        it ->
+                                new Download(
+                                        it.group(1),
+                                        Long.parseLong(it.group(2)),
+                                        Long.parseLong(it.group(3))))
+                .filter(it -> it.bytes() > 1 && it.bytes() < 64 << 20)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1 << 30})
+    void aReaderOfEightyPartitionsDownloadsThemAboutOnce(int cacheBytes) throws Exception {
+        try (var broker =
+                new TieredBroker(
+                        BrokerProcess.distribution(),
+                        folder,
+                        600,
+                        "storage-tiered: {cacheBytes: " + cacheBytes + "}")) {
+            broker.proxy.failEvery(Integer.MAX_VALUE);
+            broker.process.start();
+            fillLocally(broker, 80, 1_600);
+            upload(broker);
+            var records = new AtomicInteger();
+            KafkaRead.each(broker.process.bootstrap(), "t", _ -> records.incrementAndGet());
+            assertThat(records).hasValue(1_600 << 10);
+            double ratio =
+                    downloads(broker).stream().mapToLong(Download::bytes).sum()
+                            / broker.api.call("GET", "/remote").path("remoteBytes").asDouble();
+            System.out.printf(
+                    "80 partitions, cacheBytes %d: downloaded %.2f times their size%n",
+                    cacheBytes, ratio);
+            assertThat(ratio).isBetween(1.0, 1.2);
+        }
+    }
+
+    /**
+     * The property {@code mortise.compare} may name another distribution, which then takes turns
+     * with this one.
+     */
+    @Test
+    void uploadsAndReadsAGigabyte() throws Exception {
+        List<Path> homes =
+                Stream.concat(
+                                Stream.ofNullable(System.getProperty("mortise.compare"))
+                                        .map(Path::of),
+                                Stream.of(BrokerProcess.distribution()))
+                        .toList();
+        for (int run = 0; run < 3 * homes.size(); run++) {
+            Path home = homes.get(run % homes.size());
+            try (var broker = new TieredBroker(home, folder.resolve("run-" + run), 600, "")) {
+                broker.proxy.failEvery(Integer.MAX_VALUE);
+                broker.process.under("env", "MORTISE_JAVA_OPTS=-Xmx1g", "MORTISE_AOT=off").start();
+                for (int megabytes : List.of(256, 1_024)) {
+                    fillLocally(broker, 1, megabytes);
+                    Duration filled = cpu(broker);
+                    upload(broker);
+                    Duration uploaded = cpu(broker);
+                    long startNanos = System.nanoTime();
+                    read(broker, 0, megabytes);
+                    System.out.printf(
+                            "%s, %d MB: upload %d ms of CPU, cold read %d ms at %.0f MB/s%n",
+                            home.getFileName(),
+                            megabytes,
+                            uploaded.minus(filled).toMillis(),
+                            cpu(broker).minus(uploaded).toMillis(),
+                            megabytes * 1e9 / (System.nanoTime() - startNanos));
+                    broker.process.command("topic", "delete", "t");
+                }
+            }
+        }
+    }
+
+    private static void fillLocally(TieredBroker broker, int partitions, int megabytes)
+            throws Exception {
+        broker.process.command(
+                "topic",
+                "create",
+                "t",
+                "--partitions",
+                Integer.toString(partitions),
+                "--config",
+                "remote.storage.enable=false",
+                "--config",
+                "durability=OS");
+        try (var producer = broker.producer(Map.of("batch.size", 128 << 10, "linger.ms", 100))) {
+            for (int i = 0; i < megabytes << 10; i++) {
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        "t", i % partitions, null, PADDING.substring(0, 1_014)));
+            }
+        }
+    }
+
+    /** It asks rarely, because the answers count as the broker's processor time. */
+    private static void upload(TieredBroker broker) throws Exception {
+        broker.process.command("topic", "config", "t", "--set", "remote.storage.enable=true");
+        while (broker.api.call("GET", "/remote").path("uploadLagBytes").asLong() > 0) {
+            TimeUnit.SECONDS.sleep(2);
+        }
+        broker.awaitCold("t");
     }
 
     private static void produceGigabyte(TieredBroker broker, boolean tiered) throws Exception {

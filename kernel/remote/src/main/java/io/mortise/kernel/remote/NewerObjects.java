@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Searches for an object that a later state of this broker has written, which shows that it was
  * started from a copy or an older snapshot of its disks. Such an object has a later version of the
- * metadata in its name, or is a manifest whose last record its log does not have. Not thread-safe;
- * blocks.
+ * metadata in its name, or is a manifest whose last record its log does not have. A search blocks,
+ * and only one runs at a time.
  */
 final class NewerObjects {
     private final TierEnvironment environment;

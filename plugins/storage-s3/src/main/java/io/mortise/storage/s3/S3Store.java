@@ -25,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
@@ -53,7 +54,7 @@ record S3Store(
     private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
     private static final int MIN_BYTES_PER_SECOND = 32 << 10;
     private static final int RANGE_NOT_SATISFIABLE = 416;
-    private static final int CHECKSUM_ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     /** The statuses with which servers refuse a header that they do not know. */
     private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(400, 403, 501);
@@ -129,7 +130,7 @@ record S3Store(
                                 + " proxy",
                         key,
                         server);
-                if (attempt == CHECKSUM_ATTEMPTS) {
+                if (attempt == MAX_ATTEMPTS) {
                     throw refusal;
                 }
             }
@@ -237,15 +238,7 @@ record S3Store(
                         .toList();
         try {
             // The request succeeds even if single keys fail.
-            for (S3Error error :
-                    client.deleteObjects(
-                                    it ->
-                                            it.bucket(bucket)
-                                                    .delete(
-                                                            all ->
-                                                                    all.objects(objects)
-                                                                            .quiet(true)))
-                            .errors()) {
+            for (S3Error error : deleteObjects(objects)) {
                 if (!"NoSuchKey".equals(error.code())) {
                     throw new IOException(
                             "cannot delete %s from bucket '%s' at %s: %s"
@@ -254,6 +247,23 @@ record S3Store(
             }
         } catch (SdkException e) {
             throw failure("delete from", e);
+        }
+    }
+
+    /** The SDK does not retry this request if its response is cut off. */
+    private List<S3Error> deleteObjects(List<ObjectIdentifier> objects) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return client.deleteObjects(
+                                it ->
+                                        it.bucket(bucket)
+                                                .delete(all -> all.objects(objects).quiet(true)))
+                        .errors();
+            } catch (UncheckedIOException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e.getCause();
+                }
+            }
         }
     }
 

@@ -122,6 +122,10 @@ class S3StoreTest extends ObjectStoreTck {
             for (int i = 0; i < 4; i++) {
                 assertThat(store.read("retried/" + i, 0, 60_000)).hasSize(50_000);
             }
+            for (int i = 0; i < 4; i++) {
+                store.delete(List.of("retried/" + i));
+            }
+            assertThat(keys(store, "retried/")).isEmpty();
             assertThat(proxy.requests()).hasSizeGreaterThan(10);
         }
     }

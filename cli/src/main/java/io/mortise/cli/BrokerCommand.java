@@ -53,7 +53,7 @@ abstract class BrokerCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         try (HttpAdminApi http =
-                remote.open(environment(), data != null, timeout(), this::printNotice)) {
+                remote.open(environment(), data != null, timeout(), this::urlIgnored)) {
             run(
                     http == null
                             ? new ControlClient(directory(), tenant)
@@ -64,7 +64,8 @@ abstract class BrokerCommand implements Callable<Integer> {
         return exitCode();
     }
 
-    private void printNotice(String text) {
+    /** Called before the command falls back to the local broker. */
+    void urlIgnored(String text) {
         plainErr().println("notice: " + text);
         plainErr().flush();
     }

@@ -150,6 +150,14 @@ final class ManifestCommands {
                     "Makes the broker match manifests. They are checked whole before anything"
                             + " changes.")
     static final class ApplyCommand extends PlanCommand {
+        /** A forgotten login must not change or prune another broker than the intended one. */
+        @Override
+        void urlIgnored(String text) {
+            throw CommandFailure.misused(
+                    "MORTISE_URL needs a login: set MORTISE_LOGIN or MORTISE_TOKEN, or give --data"
+                            + " for the local broker");
+        }
+
         @Override
         void run(ControlClient broker) {
             Plan plan = plan(broker);

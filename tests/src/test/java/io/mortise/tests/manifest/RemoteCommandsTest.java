@@ -202,6 +202,7 @@ final class RemoteCommandsTest {
         String[] local = {"MORTISE_LOGIN", "", "MORTISE_DATA", folder.resolve("data").toString()};
 
         assertThat(run("topic list", local).exits(0).err()).contains("MORTISE_URL is ignored");
+        assertThat(run("apply --prune shop.yaml", local).exits(2).err()).contains("needs a login");
         assertThat(run("topic list --url " + url, local).exits(2).err()).contains("needs a login");
         assertThat(run("topic list", "MORTISE_DATA", "absent").exits(0).err()).isEmpty();
     }

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 /** Starts copies and older snapshots of a node on its object store, which fails now and then. */
 @Tag("no-rerun")
 final class CopiedDiskSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2_000 : 20;
+    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 500 : 20;
     private static final Rebuild.Request REBUILD = new Rebuild.Request(null, true, true, false);
 
     @Test

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides and commits what the object store holds: uploads, retention, compaction, claims and
- * sweeps. The design is described in docs/internals/tiered-storage.md.
+ * Decides and commits what the object store holds: uploads, retention, compaction, claims, sweeps
+ * and rebuilds. The design is described in docs/internals/tiered-storage.md.
  *
  * <p>Imports {@code compaction}, {@code metadata}, {@code partition}, {@code partition.core},
  * {@code partition.settings}, {@code record}, {@code runtime}, {@code tier}, {@code topic}.

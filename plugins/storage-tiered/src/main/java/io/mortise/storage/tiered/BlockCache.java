@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The blocks in memory, and the downloads that will add to them. A block that no reader has
@@ -30,11 +31,18 @@ final class BlockCache {
     /** A block that has not been read for this long has lost its reader. */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /**
+     * A block that the disk cache keeps gives its room up after this time, since that costs no
+     * download.
+     */
+    private static final long SPILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** The bytes of a block, and all blocks that share their array. */
     private record Content(ByteBuffer bytes, List<Block> sharing) {}
 
     private final int maxBytes;
     private final Clock clock;
+    private final Predicate<Block> isOnDisk;
     private final Map<Block, Content> contents = new HashMap<>();
     private final Map<Block, Transfer<Map<Block, ByteBuffer>>> loading = new HashMap<>();
 
@@ -52,9 +60,10 @@ final class BlockCache {
         Map<Block, ByteBuffer> load(List<Block> blocks) throws IOException, InterruptedException;
     }
 
-    BlockCache(int maxBytes, Clock clock) {
+    BlockCache(int maxBytes, Clock clock, Predicate<Block> isOnDisk) {
         this.maxBytes = maxBytes;
         this.clock = clock;
+        this.isOnDisk = isOnDisk;
     }
 
     private static int weight(Block block) {
@@ -155,9 +164,13 @@ final class BlockCache {
     }
 
     private void finishAbandoned() {
-        while (!unfinished.isEmpty()
-                && clock.nanoTime() - unfinished.firstEntry().getValue() > ABANDONED_NANOS) {
-            finish(unfinished.firstEntry().getKey());
+        while (!unfinished.isEmpty()) {
+            var oldest = unfinished.firstEntry();
+            long idleNanos = clock.nanoTime() - oldest.getValue();
+            if (idleNanos <= (isOnDisk.test(oldest.getKey()) ? SPILL_NANOS : ABANDONED_NANOS)) {
+                return;
+            }
+            finish(oldest.getKey());
         }
     }
 

@@ -42,7 +42,10 @@ final class Blocks {
         this.store = store;
         this.disk = disk;
         this.scheduler = context.scheduler();
-        this.memory = new BlockCache(sizes.memoryBytes(), context.clock());
+        // A smaller disk cache would evict the blocks before their readers come.
+        boolean spills = disk.maxBytes() >= 4L * sizes.memoryBytes();
+        this.memory =
+                new BlockCache(sizes.memoryBytes(), context.clock(), it -> spills && disk.has(it));
         this.windows = new ReadAheadWindows(context.clock());
         this.transitBytes = sizes.memoryBytes() / 2;
         this.downloads = new Semaphore(transitBytes, true);

@@ -66,6 +66,10 @@ final class DiskCache {
         return file != null ? file : probation.get(block);
     }
 
+    long maxBytes() {
+        return maxBytes;
+    }
+
     boolean has(Block block) {
         return find(block) != null;
     }

@@ -186,6 +186,24 @@ class ObjectLogTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1000, 2", "0, 11"})
+    void readersThatHaveLeftDoNotKeepTheRoomForReadAhead(int cachedBlocks, int seconds)
+            throws IOException {
+        RemoteLog log =
+                filled(new TieredStorageProvider(ROOMY).open(context(cachedBlocks), store), 2_400);
+        for (long start : List.of(0L, 300L, 600L)) {
+            for (long offset = start; offset < start + 60; offset += 3) {
+                assertThat(log.read(offset, 2_400, 500).hasRemaining()).isTrue();
+                scheduler.runReady();
+            }
+        }
+        scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(seconds));
+        downloads.set(0);
+        assertThat(read(log, 1_200, 2_400)).hasSize(1_200);
+        assertThat(downloads).hasValueLessThan(60);
+    }
+
+    @ParameterizedTest
     @CsvSource({"8, 0", "8, 50", "80, 0", "80, 5", "80, 50", "80, 500"})
     void aReaderOfManyPartitionsDownloadsThemOnceWithoutADiskCache(
             int partitions, int millisPerBlock) throws IOException {

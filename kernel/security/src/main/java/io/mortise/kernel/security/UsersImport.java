@@ -13,8 +13,11 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 
@@ -24,7 +27,6 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +43,29 @@ import java.util.function.Function;
 public final class UsersImport {
     private static final Logger LOG = LoggerFactory.getLogger(UsersImport.class);
     private static final int MAX_LOGGED_PER_KIND = 100;
+
+    /**
+     * A temporary rule that keeps access control active, because a broker without any user or rule
+     * allows everything. If an import is interrupted, the next one removes this rule.
+     */
+    private static final AccessRule PLACEHOLDER =
+            AccessRule.of(
+                    TenantId.DEFAULT,
+                    Effect.DENY,
+                    "User:ANONYMOUS",
+                    "*",
+                    ResourceType.TOPIC,
+                    PatternType.LITERAL,
+                    "users-yaml-import-in-progress",
+                    Operation.READ);
+
+    /**
+     * The prepared change for one user of the file.
+     *
+     * @param match how the stored secrets compare with the file's, or null for a new user
+     * @param next the user to store, or null to keep the stored secrets
+     */
+    private record UserUpdate(NewUser user, @Nullable Match match, @Nullable StoredUser next) {}
 
     private final Metadata metadata;
     private final MetadataUsers users;
@@ -62,7 +87,9 @@ public final class UsersImport {
      */
     public void addAndReport(UsersFile file, @Nullable String administrator, Executor background) {
         MetadataImage before = metadata.image();
-        addAndLog(file);
+        List<AccessRule> missingRules = missingRules(file);
+        log("Added {} from users.yaml", add(file), UsersImport::describe);
+        logAddedRules(missingRules, before);
         var differences = new UsersFileDifferences(file, metadata.image(), security, administrator);
         log("Stored, but not in users.yaml: {}", differences.extraUsers(), UsersImport::describe);
         log("Stored, but not in users.yaml: {}", differences.extraRules(), UsersImport::describe);
@@ -90,42 +117,89 @@ public final class UsersImport {
     /**
      * Makes the stored users and rules equal to those of the file.
      *
+     * <p>No intermediate state allows a request that both the old and the new state deny. The rules
+     * are first narrowed to the denials of either state and the allowing rules common to both. Each
+     * user then changes in one command, so it has either its old secrets and groups with at most
+     * its old rights, or its new ones with at most its new rights. Only then are the rules widened
+     * to those of the file. A right that moves from one rule to another is missing in between.
+     *
      * @param administrator the user that the environment defines, or null; it keeps its rules
      */
     public void replaceAll(UsersFile file, @Nullable String administrator) {
         MetadataImage before = metadata.image();
         var differences = new UsersFileDifferences(file, before, security, administrator);
-        // Adding comes first, because a broker without any user or rule allows everything.
-        addAndLog(file);
-        List<StoredUser> changed = new ArrayList<>();
-        for (NewUser user : file.users()) {
-            StoredUser stored = find(before, user);
-            Match match = stored == null ? Match.SAME : differences.compare(user, stored);
-            store(user, match == Match.SAME ? null : users.putting(stored(user)), user.groups());
-            if (match == Match.DIFFERENT) {
-                changed.add(stored);
-            }
-        }
-        log("Set the secrets of {} to those of users.yaml", changed, UsersImport::describe);
-        List<StoredUser> extraUsers = differences.extraUsers();
-        extraUsers.forEach(
-                user -> Stages.join(users.update(user.tenant(), user.name(), _ -> null)));
-        log("Removed {}, which is not in users.yaml", extraUsers, UsersImport::describe);
+        List<AccessRule> missingRules = missingRules(file);
         List<AccessRule> extraRules = differences.extraRules();
-        // Denials go last, so that no rule that they limit outlasts them.
-        extraRules.stream()
-                .sorted(Comparator.comparing(UsersImport::denies))
-                .forEach(rule -> Stages.join(rules.change(List.of(rule), List.of())));
+        List<StoredUser> extraUsers = differences.extraUsers();
+        // Hashing is slow and can fail, so it is done before any right is withdrawn.
+        List<UserUpdate> updates =
+                file.users().stream()
+                        .map(it -> prepare(it, find(before, it), differences))
+                        .toList();
+        boolean mayBecomeOpen =
+                (before.users().isEmpty() || file.users().isEmpty())
+                        && !(extraRules.isEmpty() && extraUsers.isEmpty())
+                        && file.rules().stream().noneMatch(it -> it.effect() == Effect.DENY);
+        List<AccessRule> placeholder = mayBecomeOpen ? List.of(PLACEHOLDER) : List.of();
+
+        addRules(placeholder, Effect.DENY);
+        addRules(file.rules(), Effect.DENY);
+        removeRules(extraRules, Effect.ALLOW);
+        replaceUsers(updates, extraUsers);
+        addRules(file.rules(), Effect.ALLOW);
+        removeRules(extraRules, Effect.DENY);
+        removeRules(placeholder, Effect.DENY);
+
+        logAddedRules(missingRules, before);
         log("Removed {}, which is not in users.yaml", extraRules, UsersImport::describe);
     }
 
-    private void addAndLog(UsersFile file) {
-        List<AccessRule> missing =
-                file.rules().stream().distinct().filter(it -> rules.find(it.id()) == null).toList();
-        log("Added {} from users.yaml", add(file), UsersImport::describe);
+    private UserUpdate prepare(
+            NewUser user, @Nullable StoredUser current, UsersFileDifferences differences) {
+        Match match = current == null ? null : differences.compare(user, current);
+        return new UserUpdate(user, match, match == Match.SAME ? null : stored(user));
+    }
+
+    private void replaceUsers(List<UserUpdate> updates, List<StoredUser> extraUsers) {
+        List<StoredUser> added = new ArrayList<>();
+        List<StoredUser> changed = new ArrayList<>();
+        for (UserUpdate update : updates) {
+            StoredUser next = update.next();
+            store(update.user(), next == null ? null : users.putting(next), update.user().groups());
+            if (update.match() == null) {
+                added.add(next);
+            } else if (update.match() == Match.DIFFERENT) {
+                changed.add(next);
+            }
+        }
+        log("Added {} from users.yaml", added, UsersImport::describe);
+        log("Set the secrets of {} to those of users.yaml", changed, UsersImport::describe);
+        extraUsers.forEach(
+                user -> Stages.join(users.update(user.tenant(), user.name(), _ -> null)));
+        log("Removed {}, which is not in users.yaml", extraUsers, UsersImport::describe);
+    }
+
+    private void addRules(List<AccessRule> candidates, Effect effect) {
+        candidates.stream()
+                .filter(rule -> rule.effect() == effect)
+                .forEach(rule -> Stages.join(rules.add(rule)));
+    }
+
+    private void removeRules(List<AccessRule> candidates, Effect effect) {
+        candidates.stream()
+                .filter(rule -> rule.effect() == effect)
+                .forEach(rule -> Stages.join(rules.change(List.of(rule), List.of())));
+    }
+
+    private List<AccessRule> missingRules(UsersFile file) {
+        return file.rules().stream().distinct().filter(it -> rules.find(it.id()) == null).toList();
+    }
+
+    private void logAddedRules(List<AccessRule> missing, MetadataImage before) {
         log("Added {} from users.yaml", missing, UsersImport::describe);
         for (AccessRule rule : missing) {
-            if (rule.patternType() == PatternType.FILTER && rules.find(literalId(rule)) != null) {
+            if (rule.patternType() == PatternType.FILTER
+                    && before.rules().find(literalId(rule)) != null) {
                 LOG.warn(
                         "The {} of users.yaml takes effect now. Mortise 0.3.0 read its pattern as a"
                                 + " literal, which matched nothing.",
@@ -188,7 +262,7 @@ public final class UsersImport {
     /** Adds the missing users, signing secrets, groups and rules, and returns the new users. */
     List<StoredUser> add(UsersFile file) {
         // Denials come first, because stored rules may already allow something to a new user.
-        file.rules().stream().filter(UsersImport::denies).forEach(it -> Stages.join(rules.add(it)));
+        addRules(file.rules(), Effect.DENY);
         List<StoredUser> added = new ArrayList<>();
         for (NewUser user : file.users()) {
             Metadata.Decision<Void> credential = null;
@@ -202,12 +276,8 @@ public final class UsersImport {
             groups.addAll(user.groups());
             store(user, credential, groups);
         }
-        file.rules().stream().filter(it -> !denies(it)).forEach(it -> Stages.join(rules.add(it)));
+        addRules(file.rules(), Effect.ALLOW);
         return added;
-    }
-
-    private static boolean denies(AccessRule rule) {
-        return rule.effect() == AccessRule.Effect.DENY;
     }
 
     private static @Nullable StoredUser find(MetadataImage image, NewUser user) {

@@ -26,7 +26,7 @@ record ScopeCheck(Hold hold, Scope scope) {
 
     private static final int MAX_OVERLAPS = 10;
 
-    /** What awaits a confirmation. */
+    /** The reason why changes are suspended until the user confirms the scope. */
     enum Hold {
         NONE,
         /** The tenant differs. Nothing is applied, because its rules would grant access there. */

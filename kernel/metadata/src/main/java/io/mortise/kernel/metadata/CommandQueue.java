@@ -34,10 +34,10 @@ final class CommandQueue {
     private static final int MAX_COMMANDS = 500;
     private static final int MAX_RECORDS = 1_000;
 
-    /** How long a {@link Turn} may hold the other commands back. */
+    /** The maximum time for which a {@link Turn} blocks other commands. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** How often a command is decided on an image that turns out to be outdated. */
+    /** The maximum number of attempts for a command that conflicts with concurrent changes. */
     private static final int MAX_ATTEMPTS = 100;
 
     /** A command, or with a null decision the request for a turn. */

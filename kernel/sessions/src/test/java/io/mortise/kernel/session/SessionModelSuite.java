@@ -341,7 +341,7 @@ public abstract class SessionModelSuite {
             assertThat(moved.closed).as("the end of a connection by an abandoned one").isNull();
         }
 
-        /** What was acknowledged more than a round of saves ago does not come again. */
+        /** Checks that messages acknowledged over one save interval ago are not redelivered. */
         private void checkSavedPositions() {
             world.run(6_000);
             world.node().kill();

@@ -31,9 +31,7 @@ final class TieredBroker implements AutoCloseable {
         this(BrokerProcess.distribution(), folder, cycleSeconds, "");
     }
 
-    /**
-     * Prepares the broker of a distribution, with one more entry in the section {@code plugins}.
-     */
+    /** Prepares the broker of a distribution, with the settings of one more plugin. */
     TieredBroker(Path home, Path folder, int cycleSeconds, String plugin)
             throws IOException, InterruptedException {
         Files.createDirectories(folder.resolve("minio/objects/cold"));

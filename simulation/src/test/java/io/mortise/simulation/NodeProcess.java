@@ -45,7 +45,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A member of the simulated cluster from one opening until it is closed. It is assembled, joined
- * and promoted in the same order as in {@code BrokerLifecycle} and {@code MemberSupervisor}. Its
+ * and promoted in the same order as in {@code MemberLifecycle} and {@code MemberSupervisor}. Its
  * tasks run only within {@link #runOne}.
  */
 final class NodeProcess {

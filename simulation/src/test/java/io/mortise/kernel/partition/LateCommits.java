@@ -5,9 +5,7 @@ package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.core.CommitPolicy;
-import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.Durability;
@@ -18,12 +16,8 @@ import io.mortise.spi.runtime.Scheduler;
 
 import java.util.function.Consumer;
 
-/**
- * A commit rule that commits in a separate task, some time later than {@link LocalCommitRule}
- * would.
- */
-public final class LateCommits implements CommitRule {
-    private final CommitRule local = new LocalCommitRule();
+/** A commit policy that commits in a separate task, some time later than the local one would. */
+public final class LateCommits extends CommitPolicy.Local {
     private final Scheduler scheduler;
 
     private LateCommits(Scheduler scheduler) {
@@ -48,15 +42,15 @@ public final class LateCommits implements CommitRule {
                 metrics,
                 threads,
                 leadership,
-                new CommitPolicy.Local(new LateCommits(scheduler)),
+                new LateCommits(scheduler),
                 null);
     }
 
     @Override
     public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
-        if (local.commits(log, end, progress, asked)) {
+        if (super.commits(log, end, progress, asked)) {
             int epoch = log.leaderEpoch();
-            scheduler.execute(() -> log.commit(epoch, end));
+            scheduler.execute(() -> LateCommitPolicy.apply(log, epoch, end));
         }
         return false;
     }

@@ -11,7 +11,6 @@ import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.DamagedRanges;
 import io.mortise.kernel.partition.core.DiskGuard;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
 import io.mortise.kernel.partition.core.RemoteLogs;
@@ -153,9 +152,7 @@ public final class LogHost implements AutoCloseable {
                 metrics,
                 threads,
                 leadership,
-                replicas == null
-                        ? new CommitPolicy.Local(new LocalCommitRule())
-                        : new CommitPolicy.Replicated(),
+                replicas == null ? new CommitPolicy.Local() : new CommitPolicy.Replicated(),
                 replicas);
     }
 

@@ -15,7 +15,7 @@
  *   <li>Offsets are assigned once, in order and without gaps, and a refused append consumes none
  *       ({@code ConcurrencyTest}, {@code LogModelTest}, {@code RingTest}).
  *   <li>Only a commit rule advances the high watermark, and readers that keep a position never read
- *       above it ({@code PartitionLogTest}, {@code CommitRuleTest}, {@code LateCommitModelTest}).
+ *       above it ({@code PartitionLogTest}, {@code LateCommitTest}, {@code LateCommitModelTest}).
  *   <li>After a failed round, no acknowledged record is lost and no failed record reappears ({@code
  *       ConcurrencyTest}, {@code LogModelTest}).
  *   <li>Leader epochs never decrease ({@code EpochFloorTest}, {@code LogHostTest}).

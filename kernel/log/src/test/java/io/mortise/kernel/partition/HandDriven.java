@@ -5,9 +5,7 @@ package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.core.CommitPolicy;
-import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.LogId;
@@ -79,15 +77,15 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
     }
 
     HandDriven(PartitionOptions options, EngineUnderTest under, VolatileFileLayer files) {
-        this(options, under, files, new LocalCommitRule());
+        this(options, under, files, new CommitPolicy.Local());
     }
 
     HandDriven(
             PartitionOptions options,
             EngineUnderTest under,
             VolatileFileLayer files,
-            CommitRule commitRule) {
-        this(options, under, files, new CommitPolicy.Local(commitRule), null);
+            CommitPolicy commitPolicy) {
+        this(options, under, files, commitPolicy, null);
     }
 
     /** Creates the host of a cluster's member. */
@@ -215,7 +213,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
 
     /** Commits what is late, unless the test does that. */
     boolean commitLate() {
-        return commitPolicy instanceof CommitPolicy.Local(LateCommitRule late) && late.commitAll();
+        return commitPolicy instanceof LateCommitPolicy late && late.commitAll();
     }
 
     /** One round of the writer. */

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.core.CommitRule;
+import io.mortise.kernel.partition.core.CommitPolicy;
 
 import java.util.List;
 
@@ -28,7 +28,7 @@ final class LateCommitModelTest extends LogModelSuite {
     }
 
     @Override
-    CommitRule commitRule() {
-        return new LateCommitRule();
+    CommitPolicy commitPolicy() {
+        return new LateCommitPolicy();
     }
 }

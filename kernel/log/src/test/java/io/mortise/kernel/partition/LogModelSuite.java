@@ -5,8 +5,7 @@ package io.mortise.kernel.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.partition.core.CommitRule;
-import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
@@ -63,8 +62,8 @@ public abstract class LogModelSuite {
     }
 
     /** When batches are committed. */
-    CommitRule commitRule() {
-        return new LocalCommitRule();
+    CommitPolicy commitPolicy() {
+        return new CommitPolicy.Local();
     }
 
     /** Whether one topic's level changes all the time, too. */
@@ -79,7 +78,7 @@ public abstract class LogModelSuite {
     @ParameterizedTest
     @MethodSource("seeds")
     public void behavesAsItsModel(long seed) {
-        try (var run = new Run(seed, engine(seed), others(seed), changesLevels(), commitRule())) {
+        try (var run = new Run(seed, engine(seed), others(seed), changesLevels(), commitPolicy())) {
             for (int i = 0; i < STEPS; i++) {
                 run.step();
             }
@@ -103,14 +102,14 @@ public abstract class LogModelSuite {
                 EngineUnderTest engine,
                 List<EngineUnderTest> others,
                 boolean changesLevels,
-                CommitRule commitRule) {
+                CommitPolicy commitPolicy) {
             this.changesLevels = changesLevels;
             random = new Random(seed);
             var options =
                     PartitionOptions.defaults()
                             .withRing(96 << 10, 48 << 10)
                             .withSnapshotBytes(2_000);
-            world = new HandDriven(options, engine, new VolatileFileLayer(seed), commitRule);
+            world = new HandDriven(options, engine, new VolatileFileLayer(seed), commitPolicy);
             world.withEngine();
             others.forEach(world::with);
             engines.add(engine);

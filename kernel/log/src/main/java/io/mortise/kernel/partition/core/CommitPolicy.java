@@ -6,9 +6,24 @@ package io.mortise.kernel.partition.core;
 import io.mortise.spi.Durability;
 
 /** The order in which a node commits and writes batches. The methods do not block. */
-public sealed interface CommitPolicy {
-    /** See {@link CommitRule#commits}. */
-    boolean commits(LogStateMachine log, long end, CommitRule.Progress progress, Durability asked);
+public interface CommitPolicy {
+    /** The stages that batches pass through on this node, in order. */
+    enum Progress {
+        /** The batches have offsets and are in memory. */
+        SEQUENCED,
+        /** The batches have been written to the operating system. */
+        FLUSHED,
+        /** The batches have been forced to the storage device. */
+        FORCED
+    }
+
+    /**
+     * Returns true if the offsets below {@code end} are committed by reaching a stage. Otherwise
+     * only {@link LogStateMachine#applyCommitted} commits them. Runs under the lock of the log.
+     *
+     * @param asked the durability level of the topic
+     */
+    boolean commits(LogStateMachine log, long end, Progress progress, Durability asked);
 
     /** Returns true if an append wakes the writer, and false if only its commit does. */
     boolean writesUncommitted();
@@ -34,11 +49,14 @@ public sealed interface CommitPolicy {
     boolean keepsUnwritten(LogOffsets offsets);
 
     /** A single node writes batches at once, and commits them by their progress. */
-    record Local(CommitRule rule) implements CommitPolicy {
+    class Local implements CommitPolicy {
         @Override
-        public boolean commits(
-                LogStateMachine log, long end, CommitRule.Progress progress, Durability asked) {
-            return rule.commits(log, end, progress, asked);
+        public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
+            return switch (asked) {
+                case NONE, MEMORY -> true;
+                case OS -> progress != Progress.SEQUENCED;
+                case DISK -> progress == Progress.FORCED;
+            };
         }
 
         @Override
@@ -76,8 +94,7 @@ public sealed interface CommitPolicy {
     /** A member writes and forces batches after {@link LogStateMachine#applyCommitted}. */
     record Replicated() implements CommitPolicy {
         @Override
-        public boolean commits(
-                LogStateMachine log, long end, CommitRule.Progress progress, Durability asked) {
+        public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
             return false;
         }
 

@@ -8,7 +8,7 @@ import io.mortise.kernel.partition.callback.CallbackDispatcher;
 import io.mortise.kernel.partition.callback.CallbackQueue;
 import io.mortise.kernel.partition.callback.CallbackQueue.CallbackBatch;
 import io.mortise.kernel.partition.callback.CallbackQueues;
-import io.mortise.kernel.partition.core.CommitRule.Progress;
+import io.mortise.kernel.partition.core.CommitPolicy.Progress;
 import io.mortise.kernel.partition.core.Sequencer.MarkerAppend;
 import io.mortise.kernel.partition.producer.LogState;
 import io.mortise.kernel.partition.producer.PartitionState;
@@ -592,7 +592,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     private void sequenced(long end, int bytes, EngineWriter target) {
         offsets.advanceEnd(end);
-        if (!offerToCommitRule(end, Progress.SEQUENCED, info.settings().durability())) {
+        if (!commitIfReached(end, Progress.SEQUENCED, info.settings().durability())) {
             offsets.updateLastStable(); // a transaction may have begun or ended
         }
         target.addUnwritten(bytes);
@@ -713,7 +713,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         try {
             run.written();
             offsets.advanceWritten(run.endOffset());
-            advanced = offerToCommitRule(run.endOffset(), Progress.FLUSHED, run.durability);
+            advanced = commitIfReached(run.endOffset(), Progress.FLUSHED, run.durability);
             roundSucceeded |= run.durability != Durability.DISK;
             scheduleCallbacks(touched);
         } finally {
@@ -728,7 +728,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         lock.lock();
         try {
             offsets.advanceForced(run.endOffset());
-            advanced = offerToCommitRule(run.endOffset(), Progress.FORCED, run.durability);
+            advanced = commitIfReached(run.endOffset(), Progress.FORCED, run.durability);
             roundSucceeded = true;
             scheduleCallbacks(touched);
         } finally {
@@ -778,31 +778,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             lock.unlock();
         }
         target.wake();
-    }
-
-    // Committing.
-
-    /**
-     * Commits all offsets below {@code end}. Called by a {@link CommitRule} that commits
-     * asynchronously.
-     *
-     * @param epoch the leader epoch in which the batches were appended; a commit for an earlier
-     *     epoch is ignored
-     */
-    public void commit(int epoch, long end) {
-        List<CallbackDispatcher> touched = new ArrayList<>();
-        boolean advanced;
-        lock.lock();
-        try {
-            advanced =
-                    epoch == leaderEpoch
-                            && offsets.advanceHighWatermark(Math.min(end, offsets.end()));
-            scheduleCallbacks(touched);
-        } finally {
-            lock.unlock();
-        }
-        progressed(advanced);
-        touched.forEach(CallbackDispatcher::fire);
     }
 
     private void progressed(boolean highWatermarkAdvanced) {
@@ -943,8 +918,8 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         }
     }
 
-    /** Reports progress to the commit rule. Returns true if the high watermark advanced. */
-    private boolean offerToCommitRule(long end, Progress progress, Durability durability) {
+    /** Returns true if the high watermark advanced. */
+    private boolean commitIfReached(long end, Progress progress, Durability durability) {
         return policy.commits(this, end, progress, durability) && offsets.advanceHighWatermark(end);
     }
 

@@ -5,20 +5,20 @@ package io.mortise.kernel.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.partition.core.CommitRule;
-import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.spi.Durability;
+import io.mortise.spi.record.BatchHeader;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A commit rule that commits asynchronously, some time after {@link LocalCommitRule} would, as if
- * other nodes had to agree. It fails the test if a high watermark advances without its commit.
+ * A commit policy that commits asynchronously, some time after the local one would, as if other
+ * nodes had to agree. It fails the test if a high watermark advances without its commit.
  */
-final class LateCommitRule implements CommitRule {
-    private final CommitRule local = new LocalCommitRule();
+final class LateCommitPolicy extends CommitPolicy.Local {
     private final Map<LogStateMachine, Part> due = new HashMap<>();
     private final Map<LogStateMachine, Part> committed = new HashMap<>();
 
@@ -37,7 +37,7 @@ final class LateCommitRule implements CommitRule {
     @Override
     public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
         check(log);
-        if (local.commits(log, end, progress, asked)) {
+        if (super.commits(log, end, progress, asked)) {
             due.merge(log, new Part(log.leaderEpoch(), end), Part::with);
         }
         return false;
@@ -72,6 +72,26 @@ final class LateCommitRule implements CommitRule {
     private void commit(LogStateMachine log, Part part) {
         check(log);
         committed.merge(log, part, Part::with);
-        log.commit(part.leaderEpoch, part.end);
+        apply(log, part.leaderEpoch, part.end);
+    }
+
+    /**
+     * Commits the offsets below {@code end} as a cluster would, unless the log has been reopened
+     * since.
+     */
+    static void apply(LogStateMachine log, int epoch, long end) {
+        long reached = Math.min(end, log.logEndOffset());
+        if (epoch == log.leaderEpoch() && reached > log.highWatermark()) {
+            log.applyCommitted(header(epoch, log.highWatermark(), reached));
+        }
+    }
+
+    /** Returns the header of a batch. A leader reads no more of its own batches. */
+    static ByteBuffer header(int epoch, long base, long end) {
+        return ByteBuffer.allocate(BatchHeader.SIZE)
+                .putLong(BatchHeader.BASE_OFFSET, base)
+                .putInt(BatchHeader.LENGTH, BatchHeader.SIZE - BatchHeader.OVERHEAD)
+                .putInt(BatchHeader.LEADER_EPOCH, epoch)
+                .putInt(BatchHeader.LAST_OFFSET_DELTA, (int) (end - base - 1));
     }
 }

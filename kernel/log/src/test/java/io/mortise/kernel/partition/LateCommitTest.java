@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.record.TransactionMarker;
@@ -31,10 +32,10 @@ import java.util.List;
  * Verifies that batches that are on disk but not yet committed are invisible to readers that keep a
  * position.
  */
-final class CommitRuleTest {
+final class LateCommitTest {
     private static final long MINUTE = 60_000_000_000L;
 
-    private final LateCommitRule rule = new LateCommitRule();
+    private final LateCommitPolicy rule = new LateCommitPolicy();
     private final MemoryEngine engine = new MemoryEngine();
     private final HandDriven world =
             new HandDriven(PartitionOptions.defaults(), engine, new VolatileFileLayer(), rule)
@@ -42,7 +43,7 @@ final class CommitRuleTest {
     private final List<String> told = new ArrayList<>();
     private final PartitionLog log = world.open(0);
 
-    CommitRuleTest() {
+    LateCommitTest() {
         rule.holds = true;
     }
 
@@ -227,7 +228,8 @@ final class CommitRuleTest {
         AppendResult next = world.append(log, Batches.of("next"));
         assertThat(next.baseOffset()).isEqualTo(1);
         world.settle();
-        log.state().commit(epoch, 2); // of what had that offset before
+        assertThatThrownBy(() -> log.state().applyCommitted(LateCommitPolicy.header(epoch, 1, 2)))
+                .isInstanceOf(IllegalStateException.class);
         assertThat(log.highWatermark()).isEqualTo(1);
         rule.commit(log, 2);
         assertThat(log.highWatermark()).isEqualTo(2);

@@ -26,12 +26,12 @@
         <module>queues</module>
         <module>sessions</module>
         <module>metadata</module>
-        <module>connectors</module>
         <module>host</module>
         <module>cluster</module>
-        <module>remote</module>
         <module>security</module>
         <module>admin</module>
+        <module>connectors</module>
+        <module>remote</module>
         <module>broker</module>
     </modules>
 

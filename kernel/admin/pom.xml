@@ -28,14 +28,6 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-connectors</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-remote</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-cluster</artifactId>
         </dependency>
         <dependency>

@@ -23,6 +23,16 @@
             <artifactId>mortise-kernel-admin</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-connectors</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-remote</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-buffer</artifactId>
         </dependency>

@@ -20,11 +20,7 @@
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-delivery</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-metadata</artifactId>
+            <artifactId>mortise-kernel-admin</artifactId>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

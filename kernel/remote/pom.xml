@@ -20,7 +20,7 @@
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-metadata</artifactId>
+            <artifactId>mortise-kernel-admin</artifactId>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>

@@ -119,9 +119,9 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
 }
 
 async function deleteTopic(name: string, force?: true): Promise<string> {
-  await change("DELETE", path`/topics/${name}`, undefined, { force });
+  const { warning } = await change<{ warning?: string }>("DELETE", path`/topics/${name}`, undefined, { force });
   go("topics");
-  return `Deleted topic ${name}`;
+  return warning && !force ? `Deleted topic ${name}: ${warning}` : `Deleted topic ${name}`;
 }
 
 function ForceDelete({ name, refusal }: { name: string; refusal: string }) {

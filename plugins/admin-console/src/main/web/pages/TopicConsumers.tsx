@@ -11,7 +11,7 @@ import { LocalList, PAGE_ROWS, Table, useCursors } from "../ui/tables";
 import { TextOr } from "../ui/Text";
 
 interface Row {
-  kind: "group" | "queue" | "subscriber";
+  kind: "group" | "queue" | "subscriber" | "connector";
   name: string;
   protocol: string | null;
   id: string | null;
@@ -27,6 +27,7 @@ interface Answer {
 
 function address({ kind, name, protocol, id }: Row): string {
   if (kind === "group") return `${href("groups", name)}?protocol=${encodeURIComponent(protocol!)}`;
+  if (kind === "connector") return href("connectors", name);
   return kind === "queue" ? href("queues", name) : href("clients", id!);
 }
 

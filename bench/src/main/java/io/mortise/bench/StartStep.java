@@ -53,7 +53,7 @@ public final class StartStep {
         new CountDownLatch(1).await();
     }
 
-    /** Opens the components in the same way as {@code BrokerLifecycle}. */
+    /** Opens the components in the same way as {@code SingleNodeLifecycle}. */
     private static List<Object> rooms(Path data, boolean felix)
             throws IOException, ConfigException {
         RandomGenerator random = SystemRandom.secure();

@@ -202,8 +202,8 @@ final class TopicCommands {
     @Command(
             name = "consumers",
             description =
-                    "Lists the groups, queues and connected MQTT subscribers that read a topic, and"
-                            + " the sessions that wait for its messages.")
+                    "Lists the groups, queues, connectors and connected MQTT subscribers that read"
+                            + " a topic, and the sessions that wait for its messages.")
     static final class Consumers extends ListCommand {
         @Parameters(paramLabel = "NAME")
         private String name = "";

@@ -32,7 +32,7 @@ final class ArchitectureTest {
             Map.ofEntries(
                     Map.entry("plugin", 7),
                     Map.entry("listener", 7),
-                    Map.entry("connector", 7),
+                    Map.entry("connector", 8),
                     Map.entry("session", 6),
                     Map.entry("transaction", 6),
                     Map.entry("queue", 5),
@@ -99,6 +99,9 @@ final class ArchitectureTest {
     private static final Map<String, String> REPLACED_CLASSES =
             Map.of("plugins/connector-iceberg", "org.apache.iceberg.util.ThreadPools");
 
+    private static final List<String> OPTIONAL_MODULES =
+            List.of("io.mortise.kernel.connector.", "io.mortise.kernel.remote.");
+
     private static final int MAX_CLASS_CYCLE = 10;
 
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");
@@ -160,13 +163,30 @@ final class ArchitectureTest {
     }
 
     @Test
-    void classCyclesInTheKernelAreSmall() throws IOException {
-        Room kernel =
+    void theKernelDoesNotUseItsOptionalModules() throws IOException {
+        List<CompiledClass> required =
+                kernelClasses().stream()
+                        .filter(
+                                it ->
+                                        OPTIONAL_MODULES.stream()
+                                                .noneMatch((it.packageName() + ".")::startsWith))
+                        .toList();
+        assertThat(OPTIONAL_MODULES)
+                .allSatisfy(
+                        it -> assertThat(Rules.libraryOnlyIn(it, Set.of(), required)).isEmpty());
+    }
+
+    private static List<CompiledClass> kernelClasses() throws IOException {
+        return classesOf(
                 rooms().stream()
                         .filter(it -> it.folder().equals("kernel"))
                         .findFirst()
-                        .orElseThrow();
-        assertThat(Rules.classCycles(classesOf(kernel)))
+                        .orElseThrow());
+    }
+
+    @Test
+    void classCyclesInTheKernelAreSmall() throws IOException {
+        assertThat(Rules.classCycles(kernelClasses()))
                 .filteredOn(cycle -> cycle.size() > MAX_CLASS_CYCLE)
                 .isEmpty();
     }

@@ -79,12 +79,12 @@ public final class AdminCall {
     }
 
     /** Refuses the request unless the caller may perform the operation in the request's tenant. */
-    void require(Operation operation, ResourceType type, String name) {
+    public void require(Operation operation, ResourceType type, String name) {
         rights.require(tenant(), operation, type, name);
     }
 
     /** Returns true if the caller may perform the operation in the request's tenant. */
-    boolean allows(Operation operation, ResourceType type, String name) {
+    public boolean allows(Operation operation, ResourceType type, String name) {
         return rights.allow(tenant(), operation, type, name);
     }
 
@@ -112,7 +112,7 @@ public final class AdminCall {
         return request.traceContext();
     }
 
-    CallerRights rights() {
+    public CallerRights rights() {
         return rights;
     }
 
@@ -128,12 +128,12 @@ public final class AdminCall {
     }
 
     /** Returns the query unchecked, for routes that have always ignored unknown parameters. */
-    Query anyQuery() {
+    public Query anyQuery() {
         return new Query(request.query());
     }
 
     /** Like {@link #body}, but treats a missing body as an empty object. */
-    Body optionalBody(String... members) {
+    public Body optionalBody(String... members) {
         return request.body().length == 0
                 ? new Body(AdminJson.MAPPER.createObjectNode())
                 : body(members);
@@ -210,7 +210,7 @@ public final class AdminCall {
         }
     }
 
-    static RefusedException invalid(String message) {
+    public static RefusedException invalid(String message) {
         return new RefusedException(Reason.INVALID_REQUEST, message);
     }
 
@@ -289,7 +289,7 @@ public final class AdminCall {
         }
 
         /** Returns a nested object, which may have these members and no others. */
-        Body object(String name, String... members) {
+        public Body object(String name, String... members) {
             if (!(node.get(name) instanceof ObjectNode object)) {
                 throw invalid("'" + name + "' must be an object");
             }

@@ -110,7 +110,7 @@ public final class CallerRights {
     }
 
     /** Refuses the request if the rules do not allow it. */
-    void require(TenantId tenant, Operation operation, ResourceType type, String name) {
+    public void require(TenantId tenant, Operation operation, ResourceType type, String name) {
         Refusal refusal = refusal(tenant, operation, type, name);
         if (refusal != null) {
             throw new RefusedException(refusal);
@@ -118,7 +118,7 @@ public final class CallerRights {
     }
 
     /** Like {@link #require}, for every topic with the prefix, including future ones. */
-    void requireOnTopics(TenantId tenant, Operation operation, String prefix) {
+    public void requireOnTopics(TenantId tenant, Operation operation, String prefix) {
         require(tenant, operation, ResourceType.TOPIC, prefix + "*");
         Principal principal = in(tenant);
         if (principal == null
@@ -169,13 +169,13 @@ public final class CallerRights {
     /**
      * Returns true if a tenant is isolated, and no rule of the default tenant admits the caller.
      */
-    boolean isShutOut(TenantId tenant) {
+    public boolean isShutOut(TenantId tenant) {
         return security.tenants().isIsolated(tenant)
                 && !allow(TenantId.DEFAULT, Operation.READ, ResourceType.USER, "@" + tenant);
     }
 
     /** Refuses the request if the caller {@link #isShutOut} of the tenant. */
-    void requireNotShutOut(TenantId tenant) {
+    public void requireNotShutOut(TenantId tenant) {
         if (isShutOut(tenant)) {
             throw new RefusedException(refuse(Operation.READ, ResourceType.USER, "@" + tenant));
         }

@@ -16,7 +16,7 @@ import java.util.function.Function;
  * One page of a long list: the first items, by key, after the end of the previous page. Retains
  * only these items, however many are offered.
  */
-final class Page<T> {
+public final class Page<T> {
     private static final int DEFAULT = 1_000;
     private static final int MOST = 10_000;
 
@@ -55,7 +55,7 @@ final class Page<T> {
     }
 
     /** Returns true if the text contains the search term, ignoring case. */
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search);
     }
 
@@ -63,7 +63,7 @@ final class Page<T> {
      * Returns true if an item with this key would be added. Call it first to avoid needless access
      * checks.
      */
-    boolean wants(String key) {
+    public boolean wants(String key) {
         return key.compareTo(after) > 0 && (!more || key.compareTo(items.lastKey()) < 0);
     }
 
@@ -72,7 +72,7 @@ final class Page<T> {
      *
      * @param key unique and not empty
      */
-    void offer(String key, T item) {
+    public void offer(String key, T item) {
         if (!wants(key)) {
             return;
         }

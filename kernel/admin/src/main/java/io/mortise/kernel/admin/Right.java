@@ -21,19 +21,19 @@ public record Right(
     private static final String CLIENTS = "clients";
 
     /** Leaves it to the handler to check access to each resource that the request involves. */
-    static final Right CHECKED_BY_HANDLER = new Right(null, ResourceType.CLUSTER, null);
+    public static final Right CHECKED_BY_HANDLER = new Right(null, ResourceType.CLUSTER, null);
 
     public Right(@Nullable Operation operation, ResourceType type, @Nullable String name) {
         this(operation, type, name, false);
     }
 
     /** Requires the operation on the resource in the path. */
-    static Right to(Operation operation, ResourceType type) {
+    public static Right to(Operation operation, ResourceType type) {
         return new Right(operation, type, null);
     }
 
     /** Requires the operation on the broker as a whole. */
-    static Right toBroker(Operation operation) {
+    public static Right toBroker(Operation operation) {
         return new Right(operation, ResourceType.CLUSTER, CallerRights.BROKER);
     }
 

@@ -3,9 +3,7 @@
 
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.queue.NamedQueue;
-import io.mortise.kernel.queue.QueueRegistry;
-import io.mortise.kernel.session.SessionDirectory;
+import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -20,25 +18,21 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
-/**
- * Finds the queues and persistent sessions that would lose messages if a topic were deleted. An
- * empty queue does not need its topic, because its bindings also match a new topic of that name.
- * Neither does a consumer group, as in Kafka and RocketMQ. Any thread.
- */
+/** Finds the readers that would lose messages if a topic were deleted. Any thread. */
 public final class TopicDependents {
     private static final Logger LOG = LoggerFactory.getLogger(TopicDependents.class);
     private static final int MAX_NAMES = 10;
     private static final int MAX_NAME_LENGTH = 200;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private final QueueRegistry queues;
-    private final SessionDirectory sessions;
-    private final RunningProtocols protocols;
+    private final List<TopicReaders> readers;
     private final Scheduler scheduler;
     private final BooleanSupplier loaded;
 
@@ -46,21 +40,17 @@ public final class TopicDependents {
      * @param loaded whether the stored queues and sessions have been loaded
      */
     public TopicDependents(
-            QueueRegistry queues,
-            SessionDirectory sessions,
-            RunningProtocols protocols,
-            Scheduler scheduler,
-            BooleanSupplier loaded) {
-        this.queues = queues;
-        this.sessions = sessions;
-        this.protocols = protocols;
+            List<TopicReaders> readers, Scheduler scheduler, BooleanSupplier loaded) {
+        this.readers = readers;
         this.scheduler = scheduler;
         this.loaded = loaded;
     }
 
     /** Returns a stage that fails with a refusal if the topic is needed, or if that is unknown. */
     public CompletionStage<Void> requireNone(Topic topic) {
-        return requireNone(topic, howToForce(topic));
+        return requireNone(topic, howToForce(topic))
+                .thenCompose(_ -> lossWarning(topic))
+                .thenAccept(warning -> warning.ifPresent(it -> LOG.warn("{}", it)));
     }
 
     /** Like {@link #requireNone(Topic)}, before tiering is switched off. */
@@ -69,7 +59,7 @@ public final class TopicDependents {
     }
 
     private CompletionStage<Void> requireNone(Topic topic, String alternative) {
-        return describe(topic, alternative)
+        return describe(topic, TopicReaders::preventsDeletion, alternative)
                 .thenAccept(
                         dependents -> {
                             if (!dependents.isEmpty()) {
@@ -82,13 +72,38 @@ public final class TopicDependents {
     }
 
     /**
+     * Deletes a topic unless a reader prevents that, and returns a warning of the other dependents
+     * or null. Blocks.
+     */
+    @Nullable String delete(BrokerTopics topics, Topic topic) {
+        Optional<String> warning = lossWarning(topic).join();
+        topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
+        return warning.orElse(null);
+    }
+
+    private CompletableFuture<Optional<String>> lossWarning(Topic topic) {
+        return describe(topic, kind -> !kind.preventsDeletion(), "")
+                .exceptionally(_ -> "")
+                .thenApply(
+                        dependents ->
+                                dependents.isEmpty()
+                                        ? Optional.empty()
+                                        : Optional.of(
+                                                "the deletion of topic '%s' of tenant '%s' discards messages for %s"
+                                                        .formatted(
+                                                                topic.name(),
+                                                                topic.tenant().name(),
+                                                                dependents)));
+    }
+
+    /**
      * Deletes a topic even if it has dependents, and logs what was lost. Blocks.
      *
      * @return the warning that was logged, or null if the topic had no dependents
      */
-    public @Nullable String forceDelete(Topics topics, Topic topic) {
+    @Nullable String forceDelete(Topics topics, Topic topic) {
         String dependents =
-                describe(topic, "")
+                describe(topic, _ -> true, "")
                         .exceptionally(_ -> "any queues and sessions that needed it")
                         .join();
         topics.delete(topic.id()).toCompletableFuture().join();
@@ -106,12 +121,13 @@ public final class TopicDependents {
      * Names the dependents; empty if there are none. A queue may wait for a failed disk, hence the
      * timeout.
      */
-    private CompletableFuture<String> describe(Topic topic, String alternative) {
+    private CompletableFuture<String> describe(
+            Topic topic, Predicate<TopicReaders> kinds, String alternative) {
         if (!loaded.getAsBoolean()) {
             return CompletableFuture.failedFuture(
                     unknown(topic, "they have not been loaded", alternative));
         }
-        var found = CompletableFuture.supplyAsync(() -> find(topic), scheduler::execute);
+        var found = CompletableFuture.supplyAsync(() -> find(topic, kinds), scheduler::execute);
         Registration timeout =
                 scheduler.schedule(
                         () ->
@@ -134,36 +150,24 @@ public final class TopicDependents {
         return "run 'mortise topic delete %s%s --force'".formatted(topic.name(), tenant);
     }
 
-    private String find(Topic topic) {
+    private String find(Topic topic, Predicate<TopicReaders> kinds) {
         List<String> parts = new ArrayList<>();
-        List<String> queueNames = queuesThatNeed(topic);
-        if (!queueNames.isEmpty()) {
-            parts.add(list("queue", queueNames));
-        }
-        List<String> clientIds = sessions.waitingIn(topic, MAX_NAMES + 1);
-        if (!clientIds.isEmpty()) {
-            parts.add(
-                    list(
-                            "session",
-                            clientIds.stream().map(TopicDependents::quoted).sorted().toList()));
+        for (TopicReaders kind : readers.stream().filter(kinds).toList()) {
+            List<String> names =
+                    kind.dependents(topic, MAX_NAMES + 1)
+                            .map(
+                                    it ->
+                                            quoted(it.name())
+                                                    + (it.detail() == null
+                                                            ? ""
+                                                            : " (" + it.detail() + ")"))
+                            .sorted()
+                            .toList();
+            if (!names.isEmpty()) {
+                parts.add(list(kind.noun(), names));
+            }
         }
         return String.join(" and ", parts);
-    }
-
-    private List<String> queuesThatNeed(Topic topic) {
-        List<String> names = new ArrayList<>();
-        for (NamedQueue queue : AdministeredQueue.all(queues, topic.tenant())) {
-            long pending = AdministeredQueue.pendingIn(queue, topic);
-            if (pending > 0) {
-                names.add(quoted(queue.spec().name()) + " (" + pending + " pending)");
-            } else if (AdministeredQueue.isStreamOver(queue, topic, protocols)) {
-                names.add(quoted(queue.spec().name()) + " (a stream)");
-            }
-            if (names.size() > MAX_NAMES) {
-                break;
-            }
-        }
-        return names.stream().sorted().toList();
     }
 
     private static String list(String noun, List<String> names) {

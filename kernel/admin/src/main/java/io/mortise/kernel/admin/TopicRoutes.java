@@ -24,34 +24,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /** {@code /topics} and {@code /configs}. */
 public final class TopicRoutes {
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
-    private final Function<Topic, @Nullable String> forceDelete;
+    private final TopicDependents dependents;
 
     private TopicRoutes(
-            BrokerTopics topics,
-            RunningProtocols protocols,
-            Function<Topic, @Nullable String> forceDelete) {
+            BrokerTopics topics, RunningProtocols protocols, TopicDependents dependents) {
         this.topics = topics;
-        this.forceDelete = forceDelete;
+        this.dependents = dependents;
         this.protocols = protocols;
     }
 
-    /**
-     * Adds the routes.
-     *
-     * @param forceDelete deletes a topic even if it has dependents, and returns a warning or null
-     */
+    /** Adds the routes. */
     public static void add(
             AdminRouter router,
             BrokerTopics topics,
             RunningProtocols protocols,
-            Function<Topic, @Nullable String> forceDelete) {
-        TopicRoutes routes = new TopicRoutes(topics, protocols, forceDelete);
+            TopicDependents dependents) {
+        TopicRoutes routes = new TopicRoutes(topics, protocols, dependents);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
         String one = "/topics/{name}";
@@ -118,12 +111,11 @@ public final class TopicRoutes {
 
     private @Nullable Object delete(AdminCall call) {
         BrokerTopic topic = clients(topic(call));
-        if (call.anyQuery().flag("force")) {
-            String warning = forceDelete.apply(topic);
-            return warning == null ? null : Map.of("warning", warning);
-        }
-        topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
-        return null;
+        String warning =
+                call.anyQuery().flag("force")
+                        ? dependents.forceDelete(topics, topic)
+                        : dependents.delete(topics, topic);
+        return warning == null ? null : Map.of("warning", warning);
     }
 
     private BrokerTopic topic(AdminCall call) {

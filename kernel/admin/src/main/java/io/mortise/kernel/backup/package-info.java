@@ -7,7 +7,7 @@
  * and validates it, and {@link io.mortise.kernel.backup.LogRestoration} writes its logs to engines.
  *
  * <p>Imports {@code directory}, {@code metadata}, {@code partition}, {@code partition.engine},
- * {@code record}, {@code remote}, {@code routing}, {@code runtime}, {@code tier}, {@code topic}.
+ * {@code record}, {@code routing}, {@code runtime}, {@code tier}, {@code topic}.
  *
  * <ul>
  *   <li>A backup contains every record acknowledged before it began, and has no dangling references

@@ -140,7 +140,7 @@ paths:
       responses:
         '200':
           description: Deleted
-          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: The queues and sessions that lost messages}}}}}
+          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}}}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /topics/{name}/consumers:
@@ -148,7 +148,7 @@ paths:
     get:
       operationId: listTopicConsumers
       tags: [topics]
-      summary: List the groups, queues and MQTT subscribers that read a topic
+      summary: List the groups, queues, connectors and MQTT subscribers that read a topic
       description: Needs `describe` on the topic. Subscribers and sessions need `describe` on the cluster resource `broker`.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
@@ -2808,7 +2808,7 @@ components:
       type: object
       required: [kind, name, protocol, id, consumers, backlog]
       properties:
-        kind: {type: string, enum: [group, queue, subscriber]}
+        kind: {type: string, enum: [group, queue, subscriber, connector]}
         name: {type: string}
         protocol: {type: [string, 'null']}
         id: {type: [string, 'null'], description: The connection id of a subscriber}

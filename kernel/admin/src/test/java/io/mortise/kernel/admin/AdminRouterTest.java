@@ -7,17 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.kernel.config.UsersFileMode;
-import io.mortise.kernel.connector.ConnectorRuntime;
-import io.mortise.kernel.connector.ConnectorServices;
-import io.mortise.kernel.connector.settings.SecretReferences;
-import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metrics.BrokerMetrics;
-import io.mortise.kernel.position.Positions;
-import io.mortise.kernel.position.Transactions;
-import io.mortise.kernel.postings.Postings;
-import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
@@ -25,7 +17,6 @@ import io.mortise.kernel.security.LoginSessions;
 import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.security.UsersFileWarnings;
-import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.PartitionHost;
 import io.mortise.kernel.topic.TopicPolicy;
@@ -60,7 +51,7 @@ final class AdminRouterTest {
     private Metadata metadata;
     private BrokerTopics topics;
     private BrokerSecurity security;
-    private ConnectorRuntime connectors;
+
     private AdminRouter router;
 
     @BeforeEach
@@ -87,24 +78,7 @@ final class AdminRouterTest {
                         new BrokerMetrics().kernel(),
                         true,
                         Runnable::run);
-        var postings =
-                new Postings(
-                        topics, scheduler, new VolatileFileLayer(1), new BrokerMetrics().kernel());
-        var services = new DeliveryServices(topics, security, new FakeClock(), scheduler, postings);
-        var positions = new Positions(services, new StateCounters(new BrokerMetrics().kernel()));
-        connectors =
-                new ConnectorRuntime(
-                        metadata,
-                        new ConnectorServices(
-                                topics,
-                                services.order(),
-                                scheduler,
-                                positions,
-                                new Transactions(positions, metadata::allocateProducerIds, 1),
-                                new BrokerMetrics(),
-                                -1),
-                        new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null),
-                        id -> null);
+
         router =
                 new AdminRouter(
                         scheduler,
@@ -118,16 +92,19 @@ final class AdminRouterTest {
                         security,
                         () -> new Health(true, false, List.of("kafka")),
                         () -> "metrics");
-        TopicRoutes.add(router, topics, new RunningProtocols(), _ -> null);
+        TopicRoutes.add(
+                router,
+                topics,
+                new RunningProtocols(),
+                new TopicDependents(List.of(), scheduler, () -> true));
         var rules = new AccessRules(metadata);
         var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules, false);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
-        ConnectorRoutes.add(router, connectors);
     }
 
     @AfterEach
     void close() throws Exception {
-        connectors.close();
+
         security.close();
         topics.close();
         metadata.close();
@@ -304,18 +281,6 @@ final class AdminRouterTest {
         String star = "{'principal':'User:ann','pattern':'orders*'";
         refused(400, "POST", "/rules", star + "}", "only '*' alone");
         call(200, "POST", "/rules", star + ",'patternType':'literal'}");
-    }
-
-    @Test
-    void connectorsAreRefusedWithoutTheirPlugin() throws Exception {
-        refused(
-                404,
-                "POST",
-                "/connectors",
-                "{'name':'c','plugin':'x','topics':['t'],'settings':{}}",
-                "plugin x");
-        assertThat(call(200, "GET", "/connectors", "").path("connectors")).isEmpty();
-        refused(404, "GET", "/connectors/c", "", "no connector 'c'");
     }
 
     @Test

@@ -8,23 +8,25 @@ import io.mortise.kernel.admin.BackupRoutes;
 import io.mortise.kernel.admin.BanRoutes;
 import io.mortise.kernel.admin.ClientRoutes;
 import io.mortise.kernel.admin.ClusterRoutes;
-import io.mortise.kernel.admin.ConnectorPluginRoutes;
-import io.mortise.kernel.admin.ConnectorRoutes;
 import io.mortise.kernel.admin.DelayedRoutes;
 import io.mortise.kernel.admin.ExchangeRoutes;
+import io.mortise.kernel.admin.GroupReaders;
 import io.mortise.kernel.admin.GroupRoutes;
 import io.mortise.kernel.admin.MessageRoutes;
+import io.mortise.kernel.admin.QueueReaders;
 import io.mortise.kernel.admin.QueueRoutes;
 import io.mortise.kernel.admin.RequestAudit;
 import io.mortise.kernel.admin.RetainedRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
+import io.mortise.kernel.admin.SessionReaders;
 import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.admin.TenantContents;
 import io.mortise.kernel.admin.TenantRoutes;
 import io.mortise.kernel.admin.TopicConsumerRoutes;
 import io.mortise.kernel.admin.TopicDependents;
+import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.admin.TopologyRoutes;
 import io.mortise.kernel.admin.TraceRoutes;
@@ -32,16 +34,11 @@ import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.client.ClientSupervisor;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClientsConfig;
-import io.mortise.kernel.connector.ConnectorRuntime;
-import io.mortise.kernel.connector.ConnectorServices;
-import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.delivery.lookup.StampRecovery;
 import io.mortise.kernel.directory.DataDirectory;
@@ -51,12 +48,15 @@ import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.NodeService;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
-import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.quota.QuotaUsage;
 import io.mortise.kernel.quota.TenantQuotas;
@@ -73,7 +73,6 @@ import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.security.UsersFileWarnings;
-import io.mortise.kernel.session.SessionLending;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopics;
@@ -91,22 +90,21 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.Locale;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Starts the components that serve clients: security, sessions, queues, connectors, protocols and
- * administration. A single node starts them at once, and a cluster's member when it is elected.
- * Nothing that writes metadata or records may start earlier, because it would act on state that is
- * incomplete.
+ * Starts the components that serve clients: security, sessions, queues, the optional services,
+ * protocols and administration. A single node starts them at once, and a cluster's member when it
+ * is elected. Nothing that writes metadata or records may start earlier, because it would act on
+ * state that is incomplete.
  */
 final class ActiveServices {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveServices.class);
@@ -114,8 +112,8 @@ final class ActiveServices {
     /** The transaction timeout of connectors, which equals the default of Kafka's producer. */
     private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private final NodeServices node;
-    private final @Nullable PassiveServices passive;
+    private final NodeComponents node;
+    private final ActiveRole role;
     private final Closings closings;
     private final BrokerOptions options;
     private final CurrentConfig config;
@@ -138,31 +136,24 @@ final class ActiveServices {
     private final String clusterId;
     private final BrokerSecurity security;
     private final TenantQuotas quotas;
-    private final CompletableFuture<Void> sessionsReplayed = new CompletableFuture<>();
-    private @Nullable BrokerNodeService brokerNodes;
+
     private volatile @Nullable ConsoleAccess console;
     private volatile @Nullable NodeBroker broker;
     private volatile @Nullable AdminRouter administration;
-    private volatile @Nullable ConnectorRuntime connectorRuntime;
 
-    /**
-     * Names the cluster if it is new, and creates the security services.
-     *
-     * @param passive the services that a member has run so far, or null on a single node
-     * @param closings receives the close action of each component that is started
-     */
-    ActiveServices(NodeServices node, @Nullable PassiveServices passive, Closings closings) {
-        this.passive = passive;
+    /** Names the cluster if it is new, and creates the security services. */
+    ActiveServices(NodeComponents node, ActiveRole role) {
+        this.role = role;
         this.node = node;
-        this.closings = closings;
+        this.closings = node.core().closings();
         this.options = node.options();
         this.config = node.config();
-        this.environment = node.environment();
-        this.files = node.files();
+        this.environment = node.core().environment();
+        this.files = node.core().files();
         this.directory = node.directory();
-        this.memory = node.memory();
-        this.listeners = node.listeners();
-        this.plugins = node.plugins();
+        this.memory = node.core().memory();
+        this.listeners = node.core().listeners();
+        this.plugins = node.core().plugins();
         this.protocols = node.protocols();
         this.readiness = node.readiness();
         this.disks = node.disks();
@@ -177,18 +168,14 @@ final class ActiveServices {
         // The directory of a member, also of a recovered one, has an id of its own.
         this.clusterId =
                 options.config().metadata().clusterId() == null ? named : directory.clusterId();
-        this.security =
-                passive == null
-                        ? NodeParts.security(options, environment, closings)
-                        : passive.security();
+        this.security = role.openSecurity();
         security.denyWrites(TopicNames::isClientEvents);
-        this.quotas =
-                closings.add(
-                        new TenantQuotas(metadata, clock, metrics.kernel()), TenantQuotas::close);
+        this.quotas = NodeParts.quotas(node.core());
     }
 
     /** Starts the components in order. Returns before stored sessions and queues are replayed. */
     void start() throws IOException, InterruptedException {
+        node.core().services().requireModules(options.config(), metadata.image());
         openSecurity();
         // Set only now, so that users.yaml is imported even if the heap is nearly full.
         metadata.limitBy(
@@ -227,10 +214,9 @@ final class ActiveServices {
         readiness.loginPossible(
                 () -> security.authenticators() > 0 || (anonymous && !security.hasUsers()));
         var users = new MetadataUsers(metadata);
-        plugins.register(
-                new AuthenticatorActivator(environment, security, users, listeners, anonymous));
+        NodeParts.registerAuthenticators(node.core(), security);
         plugins.start(EnumSet.of(PluginKind.AUTH));
-        closings.push(new UsersFileActivation(node, security).start());
+        closings.push(new UsersFileActivation(node, security, role.cluster()).start());
         AdministratorImport.run(options.conf(), metadata, security, random);
         users.warnOfDuplicates();
         refuseUnsafeListeners();
@@ -247,13 +233,8 @@ final class ActiveServices {
     }
 
     private void openPluginsThatServe() throws IOException, InterruptedException {
-        var postings =
-                closings.add(
-                        new Postings(topics, scheduler, files.below("postings"), metrics.kernel()),
-                        Postings::close);
-        var logged =
-                new DeliveryServices(topics, security, clock, scheduler, postings).with(memory);
-        continueOrder(logged.order());
+        DeliveryServices logged = NodeParts.delivery(node.core(), topics, security);
+        role.continueOrder(logged.order());
         var positions = new Positions(logged, new StateCounters(metrics.kernel()));
         CompletionStage<Void> positionsRead = positions.start();
         var transactions =
@@ -269,23 +250,39 @@ final class ActiveServices {
                                 logged, transactions::producerId, heldLimits, metrics.kernel()),
                         BrokerHeldMessages::close);
         DeliveryServices services = logged.with(held);
-        PendingMigration.run(files, () -> SinkMigration.run(metadata));
-        ConnectorRuntime connectors = openConnectors(services.order(), positions, transactions);
-        connectorRuntime = connectors;
+
         var queues =
                 closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         memory.reserveForRecovery(queues::recoveryBytes);
         CompletionStage<Void> recovered =
                 StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
-        SessionRegistry sessions =
-                openSessions(services, held, queues, () -> ofPlugins.start(recovered, queues));
+        var sessions =
+                closings.add(
+                        new SessionRegistry(
+                                services,
+                                queues,
+                                random,
+                                metrics.kernel(),
+                                openStateIndex(),
+                                new BrokerSessionMetadata(metadata, security, quotas)),
+                        SessionRegistry::close);
+        Consumer<ClientSupervisor> serveBrokerNodes = role.lendSessions(sessions, services, quotas);
+        CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
         topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
-        var readers =
-                new OtherReaders(topics, scheduler, sessions, connectors, protocols, readiness);
+        List<TopicReaders> readers =
+                new CopyOnWriteArrayList<>(
+                        List.of(
+                                new QueueReaders(topics, queues, protocols),
+                                new SessionReaders(topics, sessions, listeners),
+                                new GroupReaders(topics, protocols)));
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         closings.add(
-                new AcknowledgedRetention(services, queues, readers, checkNanos),
+                new AcknowledgedRetention(
+                        services,
+                        queues,
+                        new OtherReaders(topics, scheduler, readers, readiness),
+                        checkNanos),
                 AcknowledgedRetention::close);
         NodeBroker self =
                 new NodeBroker(
@@ -302,30 +299,39 @@ final class ActiveServices {
                         TracerActivator.open(environment, plugins),
                         memory,
                         quotas,
-                        node.cluster());
+                        role.cluster());
         broker = self;
         var requests = new PluginRequests(plugins);
-        ConsoleAccess access =
-                passive == null
-                        ? new ConsoleAccess(files, environment, security, listeners, config)
-                        : passive.console();
+        ConsoleAccess access = role.openConsole(security);
         console = access;
-        AdminRouter admin = openAdministration(self, access, connectors, requests);
+        AdminRouter admin = openAdministration(self, access, requests);
         administration = admin;
         MessageBrowser browser = closings.add(new MessageBrowser(services), MessageBrowser::close);
         MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing(), quotas);
-        var dependents =
-                new TopicDependents(
-                        queues,
-                        sessions.directory(),
-                        protocols,
-                        scheduler,
-                        readiness::areSessionsReplayed);
+        var dependents = new TopicDependents(readers, scheduler, readiness::areSessionsReplayed);
         topics.checkDeletionsWith(dependents::requireNone);
         topics.checkDiscardsWith(dependents::requireNoneForDiscard);
-        closings.push(new ActiveTier(node, sessions, this::backupSource).start(admin));
-        TopicRoutes.add(admin, topics, protocols, topic -> dependents.forceDelete(topics, topic));
-        TopicConsumerRoutes.add(admin, topics, queues, sessions.directory(), listeners, protocols);
+        var active =
+                new ActiveNode(
+                        node.core(),
+                        role.cluster(),
+                        logs,
+                        options.partitions(),
+                        topics,
+                        services,
+                        positions,
+                        transactions,
+                        sessions,
+                        readiness::areSessionsReplayed,
+                        admin,
+                        readers::add,
+                        this::backupSource,
+                        options.secretDirectories());
+        for (NodeService service : node.core().services().all()) {
+            service.activate(active);
+        }
+        TopicRoutes.add(admin, topics, protocols, dependents);
+        TopicConsumerRoutes.add(admin, topics, readers, sessions.directory());
         TransactionRoutes.add(admin, topics, node.openTransactions(), protocols, clock);
         DelayedRoutes.add(admin, topics, held.directory());
         RetainedRoutes.add(admin, sessions.retainedDirectory());
@@ -344,16 +350,11 @@ final class ActiveServices {
         SessionRoutes.add(admin, sessions.directory(), queues);
         openGroupUpkeep(sessions, access);
         ClientSupervisor supervisor = openSupervision(admin, services);
-        BrokerNodeService nodes = brokerNodes;
-        if (nodes != null) {
-            var _ = sessionsReplayed.thenRun(() -> nodes.start(supervisor));
-        }
+        replayed.thenRun(() -> serveBrokerNodes.accept(supervisor));
         GroupRoutes.add(admin, protocols, topics);
         QueueRoutes.add(admin, queues, topics, browser, protocols);
         int loops = options.config().eventLoops();
-        plugins.register(ConnectorActivator.connectors(environment, connectors, options.data()));
-        plugins.register(ConnectorActivator.earlierSinks(environment, connectors));
-        plugins.register(new FormatActivator(connectors));
+
         var accessControl =
                 new BrokerAccessControl(
                         new MetadataUsers(metadata), new AccessRules(metadata), security);
@@ -371,13 +372,15 @@ final class ActiveServices {
                         new ConcurrentHashMap<>());
         plugins.register(ProtocolActivator.protocols(offered, loops));
         plugins.register(ProtocolActivator.admins(offered, admin, access));
-        Set<PluginKind> serving =
-                EnumSet.of(PluginKind.CONNECTOR, PluginKind.PROTOCOL, PluginKind.ADMIN);
+        Set<PluginKind> serving = EnumSet.of(PluginKind.PROTOCOL, PluginKind.ADMIN);
+        if (node.core().services().pluginKinds().contains(PluginKind.CONNECTOR)) {
+            serving.add(PluginKind.CONNECTOR);
+        }
         closings.push(() -> plugins.stopKinds(serving));
-        try (Registration _ = passive == null ? null : passive.handOverAdminPorts()) {
+        try (Registration _ = role.handOverAdminPorts(admin)) {
             plugins.start(serving);
         }
-        closings.add(connectors.expectPlugins(), Registration::close);
+        node.core().services().all().forEach(service -> service.started(active));
         config.started();
         openMonitoring(sessions, admin);
         openControl(admin, requests);
@@ -423,65 +426,18 @@ final class ActiveServices {
                 .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
     }
 
-    /** Returns the connector runtime, or null if it is not open yet. */
-    @Nullable ConnectorRuntime connectors() {
-        return connectorRuntime;
-    }
-
-    private ConnectorRuntime openConnectors(
-            AppendOrder order, Positions positions, Transactions transactions) throws IOException {
-        return closings.add(
-                new ConnectorRuntime(
-                        metadata,
-                        new ConnectorServices(
-                                topics,
-                                order,
-                                scheduler,
-                                positions,
-                                transactions,
-                                metrics,
-                                RestoreMark.read(metadata.image())),
-                        options.secrets(),
-                        plugins::absence),
-                ConnectorRuntime::close);
-    }
-
-    private SessionRegistry openSessions(
-            DeliveryServices services,
-            BrokerHeldMessages held,
-            QueueRegistry queues,
-            Supplier<CompletionStage<Void>> startQueues)
-            throws IOException {
-        var sessions =
-                closings.add(
-                        new SessionRegistry(
-                                services,
-                                queues,
-                                random,
-                                metrics.kernel(),
-                                openStateIndex(),
-                                new BrokerSessionMetadata(metadata, security, quotas)),
-                        SessionRegistry::close);
-        if (node.cluster() != null) {
-            brokerNodes =
-                    closings.add(
-                            new BrokerNodeService(
-                                    node,
-                                    node.cluster(),
-                                    services,
-                                    new SessionLending(sessions, services, metrics.kernel()),
-                                    quotas),
-                            BrokerNodeService::close);
-        }
-        startQueues
-                .get()
+    private CompletionStage<?> replay(
+            CompletionStage<Void> queuesStarted,
+            SessionRegistry sessions,
+            BrokerHeldMessages held) {
+        return queuesStarted
                 .thenCompose(done -> sessions.start())
                 .whenComplete(
                         (done, failed) -> {
                             if (failed == null) {
                                 held.startRounds(sessions.copies());
                                 readiness.sessionsReplayed();
-                                sessionsReplayed.complete(null);
+
                             } else {
                                 LOG.error(
                                         "Failed to recover the stored queues and sessions. The"
@@ -491,15 +447,10 @@ final class ActiveServices {
                                 readiness.replayFailed();
                             }
                         });
-        return sessions;
     }
 
     private AdminRouter openAdministration(
-            NodeBroker self,
-            ConsoleAccess access,
-            ConnectorRuntime connectors,
-            PluginRequests requests)
-            throws IOException {
+            NodeBroker self, ConsoleAccess access, PluginRequests requests) throws IOException {
         var audit = new RequestAudit(DiskFileLayer.ownerOnly(files.root()), clock);
         var router =
                 new AdminRouter(
@@ -509,9 +460,7 @@ final class ActiveServices {
                         security,
                         readiness::health,
                         metrics::text);
-        if (passive != null) {
-            router.markActiveMember();
-        }
+
         router.mount(requests);
         var rules = new AccessRules(metadata);
         var warnings =
@@ -521,14 +470,9 @@ final class ActiveServices {
                         rules,
                         options.importsDefinitions());
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
-        ConnectorRoutes.add(router, connectors);
-        ConnectorPluginRoutes.add(router, connectors.catalog());
-        String carrier =
-                node.cluster() != null
-                        ? "cluster"
-                        : options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
+
         ClusterRoutes.add(
-                router, self, metadata, carrier, BrokerLifecycle.version(), node.cluster());
+                router, self, metadata, role.carrier(), BrokerLifecycle.version(), role.cluster());
         StorageRoutes.add(router, logs, node.topicNames(), disks::usage);
         BackupRoutes.add(router, () -> backupSource());
         return router;
@@ -551,7 +495,7 @@ final class ActiveServices {
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {
-        ControlServer open = passive == null ? null : passive.control();
+        ControlServer open = role.control();
         if (open != null) {
             closings.push(open.route(admin, requests));
             return;
@@ -566,16 +510,6 @@ final class ActiveServices {
                             + " broker. A shorter path of the data directory may help",
                     files.root().resolve(ControlServer.FILE),
                     PlainFailure.text(failed));
-        }
-    }
-
-    /** Makes the append order continue after that of earlier leaders or processes. */
-    private void continueOrder(AppendOrder order) throws IOException {
-        ClusterNode cluster = node.cluster();
-        if (cluster == null) {
-            closings.add(new OrderClockFile(files, order, clock, scheduler), OrderClockFile::close);
-        } else {
-            order.advanceTo(cluster.replicator().trackOrder(order::issued));
         }
     }
 }

@@ -3,6 +3,8 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.node.HostedContext;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.security.BrokerSecurity;

@@ -27,17 +27,17 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.mirror.Mirrors;
+import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
-import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.quota.QuotaReporter;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.security.BrokerSecurity;
-import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.session.BorrowedSessions;
 import io.mortise.kernel.topic.BrokerTopic;
@@ -78,6 +78,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private static final Set<PluginKind> PROTOCOLS = Set.of(PluginKind.PROTOCOL);
 
     private final Closings closings = new Closings();
+    private final NodeCore core;
     private final Scheduler scheduler;
     private final ActiveNodeLink link;
     private final Listeners listeners;
@@ -110,23 +111,16 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             throws IOException, InterruptedException {
         BrokerConfig settings = options.config();
         Clock clock = options.clock();
-        RandomGenerator random = SystemRandom.secure();
-        var config = new CurrentConfig(options);
+
         try {
             new ConfiguredListeners(options, settings).check();
             var files = new DiskFileLayer(options.data());
             closings.push(DataDirectory.lockForBrokerNode(files, files.root().toString()));
-            this.scheduler = NodeParts.scheduler(closings);
-            BrokerMetrics metrics = NodeParts.metrics(closings);
-            var memory =
-                    closings.add(
-                            new BrokerMemory(
-                                    options.heap(),
-                                    BrokerMemory.transitBytes(0),
-                                    clock,
-                                    scheduler,
-                                    metrics.kernel()),
-                            BrokerMemory::close);
+            NodeRuntime runtime = NodeRuntime.open(options, files, 0, closings);
+            this.scheduler = runtime.scheduler();
+            BrokerMetrics metrics = runtime.metrics();
+            BrokerMemory memory = runtime.memory();
+            RandomGenerator random = runtime.random();
             var hello =
                     new BrokerHello(
                             "",
@@ -149,23 +143,19 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             metadata.limitBy(
                     new MetadataLimits(
                             MemoryBudget.UNLIMITED, Long.MAX_VALUE, Tenants::maxPartitions));
-            this.quotas =
-                    closings.add(
-                            new TenantQuotas(metadata, clock, metrics.kernel()),
-                            TenantQuotas::close);
-            var environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
-            this.listeners =
-                    NodeParts.listeners(options, config, environment, () -> true, closings);
+            this.core = NodeParts.core(runtime, metadata, () -> true);
+            PluginEnvironment environment = core.environment();
+            this.quotas = NodeParts.quotas(core);
+            this.listeners = core.listeners();
+            this.plugins = core.plugins();
             NodeParts.limitClients(listeners, memory, environment, closings);
-            this.plugins =
-                    NodeParts.plugins(options, config, environment, files, listeners, closings);
             plugins.shareWith(new BrokerNodeBundles(link));
             BrokerSecurity security = NodeParts.security(options, environment, closings);
             security.syncLoginsWith(
                     (executor, login) -> uplink.sync(() -> executor.execute(login)));
             this.readiness = new Readiness(plugins);
             readiness.sessionsReplayed();
-            readiness.alarms(() -> Alarms.staleKeys(plugins));
+            readiness.alarms(core.alarms()::active);
 
             var topics =
                     closings.add(
@@ -178,13 +168,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                                     random),
                             BrokerTopics::close);
             closings.push(ClusterDefinitions.onTopics(metadata, topics::usePolicy));
-            var postings =
-                    closings.add(
-                            new Postings(
-                                    topics, scheduler, files.below("postings"), metrics.kernel()),
-                            Postings::close);
-            var services =
-                    new DeliveryServices(topics, security, clock, scheduler, postings).with(memory);
+            DeliveryServices services = NodeParts.delivery(core, topics, security);
             this.mirrors =
                     new Mirrors(
                             services,
@@ -220,7 +204,8 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             this.protocols =
                     new StatelessActivator(
                             environment, broker, supervision, relay, settings.eventLoops());
-            this.console = new ConsoleAccess(files, environment, security, listeners, config);
+            this.console =
+                    new ConsoleAccess(files, environment, security, listeners, runtime.config());
             this.admins =
                     new PassiveAdminActivator(
                             new BrokerNodeAdministration(
@@ -231,13 +216,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             security,
                             console,
                             relay);
-            plugins.register(
-                    new AuthenticatorActivator(
-                            environment,
-                            security,
-                            new MetadataUsers(metadata),
-                            listeners,
-                            settings.anonymous()));
+            NodeParts.registerAuthenticators(core, security);
             plugins.register(protocols);
             plugins.register(admins);
             closings.push(link::leave);

@@ -27,6 +27,7 @@ import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.DedicatedLoop;
 import io.mortise.kernel.metadata.MetadataFeed;
 import io.mortise.kernel.mirror.MirrorSource;
+import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -60,7 +61,7 @@ final class BrokerNodeService implements AutoCloseable {
     /** The time in which a node must replace a stream that has closed. */
     private static final int RECONNECT_TICKS = 2 * ActiveNodeLink.TICKS_PER_SECOND;
 
-    private final NodeServices node;
+    private final NodeCore node;
     private final ClusterNode cluster;
     private final DeliveryServices services;
     private final SessionLending lending;
@@ -77,7 +78,7 @@ final class BrokerNodeService implements AutoCloseable {
 
     /** Takes over the stored leases. Call it before the sessions are started. */
     BrokerNodeService(
-            NodeServices node,
+            NodeCore node,
             ClusterNode cluster,
             DeliveryServices services,
             SessionLending lending,
@@ -88,8 +89,7 @@ final class BrokerNodeService implements AutoCloseable {
         this.lending = lending;
         this.quotas = quotas;
         this.term = cluster.replicator().term();
-        this.timeoutSeconds =
-                requireNonNull(node.options().config().cluster()).brokerTimeoutSeconds();
+        this.timeoutSeconds = requireNonNull(node.config().cluster()).brokerTimeoutSeconds();
         cluster.brokers().all().forEach(this::add);
     }
 
@@ -114,7 +114,7 @@ final class BrokerNodeService implements AutoCloseable {
         if (closed) {
             throw new RefusedException(Reason.SHUTTING_DOWN, "it is stopping");
         }
-        if (loops.size() <= nodes.size() && loops.size() < node.options().config().eventLoops()) {
+        if (loops.size() <= nodes.size() && loops.size() < node.config().eventLoops()) {
             loops.add(new DedicatedLoop("broker-nodes-" + loops.size()));
         }
         return nodes.computeIfAbsent(
@@ -129,7 +129,7 @@ final class BrokerNodeService implements AutoCloseable {
         if (!isLeading()) {
             return completedFuture(new StreamAnswer(new byte[0], null));
         }
-        if (hello.anonymous() && !node.options().config().anonymous()) {
+        if (hello.anonymous() && !node.config().anonymous()) {
             return completedFuture(
                     refusal(
                             Outcome.REFUSED,

@@ -9,12 +9,10 @@ import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFileMode;
-import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.plugin.BundleTrust;
 import io.mortise.kernel.plugin.OfferedBundles;
 import io.mortise.kernel.plugin.TrustedKeys;
-import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.Heap;
 import io.mortise.spi.Reason;
@@ -142,19 +140,12 @@ record BrokerOptions(
         return config.logs().directories().stream().map(paths::resolve).toList();
     }
 
-    /** Returns the resolver for the secrets that connector settings may refer to. */
-    SecretReferences secrets() {
+    /** Returns the folders with the secrets that connector settings may refer to. */
+    List<Path> secretDirectories() {
         List<String> configured = config.connectors().secretDirectories();
-
-        List<Path> directories =
-                configured.isEmpty()
-                        ? List.of(confDirectory().resolve("secrets"))
-                        : configured.stream().map(paths::resolve).toList();
-        return new SecretReferences(
-                new ConfinedFiles(
-                        directories.stream().map(it -> it.toAbsolutePath().normalize()).toList()),
-                config.connectors().secretVariables(),
-                System::getenv);
+        return configured.isEmpty()
+                ? List.of(confDirectory().resolve("secrets").toAbsolutePath().normalize())
+                : configured.stream().map(paths::resolve).toList();
     }
 
     /** Returns the verifier of plugin signatures. */

@@ -55,13 +55,13 @@ final class ClusterFounder {
                     "create a backup, and restore that without the section 'metadata'");
         }
         long metadataVersion;
-        try (var single = new BrokerLifecycle(options, null)) {
-            NodeServices node = single.node();
+        try (var single = new SingleNodeLifecycle(options)) {
+            NodeComponents node = single.node();
             single.logsOpened().join();
             for (BrokerTopic topic : node.topics().all()) {
                 founder.add(topic, node.logs().engines());
             }
-            Metadata metadata = node.environment().metadata();
+            Metadata metadata = node.core().environment().metadata();
             metadata.nameCluster(node.directory().clusterId()).toCompletableFuture().join();
             metadata.change(
                             image ->

@@ -3,8 +3,6 @@
 
 package io.mortise.kernel.broker;
 
-import static java.util.Objects.requireNonNull;
-
 import io.mortise.kernel.cluster.ClusterFolder;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
 import io.mortise.kernel.cluster.member.ActiveNodeSearch;
@@ -22,6 +20,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
 import io.mortise.kernel.metadata.ratis.MetadataCarriers;
+import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.partition.file.EpochFloor;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemRandom;
@@ -173,20 +172,17 @@ final class ClusterRecovery {
 
     /** Applies all entries, because acknowledged ones may not have reached the engines. */
     private void applyRaftLog() throws IOException, InterruptedException {
-        try (var opened =
-                new BrokerLifecycle(
-                        options,
-                        new BrokerLifecycle.Supervision(new NoRoles(), new ReplicaFaults()))) {
+        try (var opened = new MemberLifecycle(options, new NoRoles(), new ReplicaFaults())) {
             opened.logsOpened().join();
-            if (last.index() < 0 && opened.node().environment().metadata().image().version() == 0) {
+            if (last.index() < 0
+                    && opened.node().core().environment().metadata().image().version() == 0) {
                 throw new RefusedException(
                         Reason.INVALID_REQUEST,
                         where
                                 + " holds no data of a cluster. Recover another node, or restore a"
                                 + " backup");
             }
-            OfflineReplay replay =
-                    requireNonNull(opened.node().cluster()).replicator().replayOffline();
+            OfflineReplay replay = opened.cluster().replicator().replayOffline();
             // The engines now receive entries that the group may never commit.
             opened.node().directory().raiseFormatVersion(DataDirectory.FORMAT_VERSION, where);
             marker.write(new byte[0]);

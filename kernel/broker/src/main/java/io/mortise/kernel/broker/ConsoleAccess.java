@@ -9,6 +9,7 @@ import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SecretFile;
 import io.mortise.kernel.security.AccessRules;

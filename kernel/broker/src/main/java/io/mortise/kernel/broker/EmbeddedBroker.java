@@ -333,7 +333,7 @@ public final class EmbeddedBroker implements AutoCloseable {
                         ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
                         : new EmbeddedBroker(new MemberSupervisor(options));
             }
-            var lifecycle = BrokerLifecycle.startSingleNode(options);
+            var lifecycle = SingleNodeLifecycle.start(options);
             try {
                 lifecycle.awaitReady(READY_WITHIN.toNanos());
                 return new EmbeddedBroker(lifecycle);

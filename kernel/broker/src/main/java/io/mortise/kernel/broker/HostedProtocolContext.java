@@ -3,6 +3,7 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.node.HostedContext;
 import io.mortise.kernel.plugin.Capability;
 import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginScope;

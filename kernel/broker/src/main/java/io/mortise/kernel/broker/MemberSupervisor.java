@@ -87,7 +87,7 @@ final class MemberSupervisor implements AutoCloseable {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile Events events = new Events();
-    private volatile BrokerLifecycle current;
+    private volatile MemberLifecycle current;
 
     // Used only by the supervising thread.
     private boolean hasJoined;
@@ -112,7 +112,7 @@ final class MemberSupervisor implements AutoCloseable {
     }
 
     /** Returns the node as it was opened last, which may be closed by now. */
-    BrokerLifecycle current() {
+    MemberLifecycle current() {
         return current;
     }
 
@@ -121,10 +121,10 @@ final class MemberSupervisor implements AutoCloseable {
         return terminated;
     }
 
-    private BrokerLifecycle open() throws IOException, InterruptedException {
+    private MemberLifecycle open() throws IOException, InterruptedException {
         var fresh = new Events();
         events = fresh;
-        var opened = new BrokerLifecycle(options, new BrokerLifecycle.Supervision(fresh, faults));
+        var opened = new MemberLifecycle(options, fresh, faults);
         try {
             opened.connect(lastFailure)
                     .whenComplete(
@@ -133,7 +133,7 @@ final class MemberSupervisor implements AutoCloseable {
                                             failure == null
                                                     ? new Entered()
                                                     : new Refused(failure)));
-            opened.member()
+            opened.cluster()
                     .removal()
                     .thenAccept(it -> fresh.queue.add(new Refused(it.asException())));
             return opened;
@@ -171,9 +171,9 @@ final class MemberSupervisor implements AutoCloseable {
         String why = null;
         while (why == null && !stopping()) {
             switch (events.queue.take()) {
-                case Entered _ when current.member().hasSingleNodeData() -> {
+                case Entered _ when current.cluster().hasSingleNodeData() -> {
                     closeAfter("it has founded the cluster");
-                    ClusterFounder.convert(options, current.member().members().roster());
+                    ClusterFounder.convert(options, current.cluster().members().roster());
                     return true;
                 }
                 case Copied _ -> {
@@ -215,7 +215,7 @@ final class MemberSupervisor implements AutoCloseable {
                 LOG.info(
                         "Node {} has joined its cluster of {} nodes",
                         nodeId,
-                        current.member().size());
+                        current.cluster().size());
             }
             return null;
         } catch (IOException failed) {

@@ -12,6 +12,7 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metrics.GroupMetrics;
 import io.mortise.kernel.metrics.Statistics;
 import io.mortise.kernel.metrics.SysFigures;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginState;

@@ -4,52 +4,41 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.config.ListenerConfig;
+import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.listener.BindRule;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.listener.SlowReaders;
-import io.mortise.kernel.metrics.BrokerMetrics;
-import io.mortise.kernel.metrics.ProcessMetrics;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.Alarms;
+import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeServices;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.LifecycleLimits;
 import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.SystemExports;
+import io.mortise.kernel.postings.Postings;
+import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.runtime.BackgroundThreads;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.JvmMemory;
-import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.ListenerGuard;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.topic.BrokerTopics;
 
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Opens the components that a node of every role has. Each method registers the close action. */
 final class NodeParts {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
 
     private NodeParts() {}
-
-    static VirtualThreadScheduler scheduler(Closings closings) {
-        return closings.add(
-                new VirtualThreadScheduler("mortise"),
-                scheduler -> {
-                    scheduler.close();
-                    if (!scheduler.awaitIdle(TimeUnit.SECONDS.toNanos(5))) {
-                        LOG.warn("Some background tasks did not end within 5 s");
-                    }
-                });
-    }
-
-    static BrokerMetrics metrics(Closings closings) {
-        BrokerMetrics metrics = closings.add(new BrokerMetrics(), BrokerMetrics::close);
-        ProcessMetrics.register(metrics.kernel());
-        return metrics;
-    }
 
     /**
      * Opens the registry of listeners.
@@ -58,7 +47,7 @@ final class NodeParts {
      *     although its cluster may have no users yet. The admin plugin admits no anonymous caller,
      *     and {@link ActiveServices} checks its listeners again
      */
-    static Listeners listeners(
+    private static Listeners listeners(
             BrokerOptions options,
             CurrentConfig config,
             PluginEnvironment environment,
@@ -102,7 +91,7 @@ final class NodeParts {
                 SlowReaders::close);
     }
 
-    static PluginHost plugins(
+    private static PluginHost plugins(
             BrokerOptions options,
             CurrentConfig config,
             PluginEnvironment environment,
@@ -151,5 +140,95 @@ final class NodeParts {
                         options.config().anonymous(),
                         new BackgroundThreads("mortise-login")),
                 BrokerSecurity::close);
+    }
+
+    /** Opens the listeners and the plugin host. See {@link #listeners} for {@code passive}. */
+    static NodeCore core(NodeRuntime runtime, Metadata metadata, BooleanSupplier passive)
+            throws IOException {
+        BrokerOptions options = runtime.options();
+        Closings closings = runtime.closings();
+        var environment =
+                new PluginEnvironment(
+                        options.clock(),
+                        runtime.scheduler(),
+                        runtime.random(),
+                        runtime.metrics(),
+                        metadata);
+        Listeners listeners = listeners(options, runtime.config(), environment, passive, closings);
+        PluginHost plugins =
+                plugins(
+                        options,
+                        runtime.config(),
+                        environment,
+                        runtime.files(),
+                        listeners,
+                        closings);
+        var alarms = new Alarms();
+        alarms.add(
+                AlarmKind.KEYS_STALE,
+                () -> plugins.withStaleKeys().stream().map(NodeParts::staleKeys));
+        return new NodeCore(
+                options.config(),
+                environment,
+                runtime.files(),
+                runtime.memory(),
+                listeners,
+                plugins,
+                alarms,
+                new NodeServices(),
+                closings);
+    }
+
+    private static String staleKeys(String plugin) {
+        return "plugin '"
+                + plugin
+                + "' cannot refresh its keys, so it accepts withdrawn keys and refuses new ones."
+                + " The log shows the cause";
+    }
+
+    static TenantQuotas quotas(NodeCore node) {
+        PluginEnvironment environment = node.environment();
+        return node.closings()
+                .add(
+                        new TenantQuotas(
+                                environment.metadata(),
+                                environment.clock(),
+                                environment.metrics().kernel()),
+                        TenantQuotas::close);
+    }
+
+    static DeliveryServices delivery(NodeCore node, BrokerTopics topics, BrokerSecurity security)
+            throws IOException {
+        PluginEnvironment environment = node.environment();
+        var postings =
+                node.closings()
+                        .add(
+                                new Postings(
+                                        topics,
+                                        environment.scheduler(),
+                                        node.files().below("postings"),
+                                        environment.metrics().kernel()),
+                                Postings::close);
+        return new DeliveryServices(
+                        topics, security, environment.clock(), environment.scheduler(), postings)
+                .with(node.memory());
+    }
+
+    static void registerAuthenticators(NodeCore node, BrokerSecurity security) {
+        node.plugins()
+                .register(
+                        new AuthenticatorActivator(
+                                node.environment(),
+                                security,
+                                new MetadataUsers(node.environment().metadata()),
+                                node.listeners(),
+                                node.config().anonymous()));
+    }
+
+    /** Returns the kinds of plugins for the object store, which are none without its module. */
+    static Set<PluginKind> storeKinds(NodeCore node) {
+        return node.services().pluginKinds().contains(PluginKind.REMOTE)
+                ? Set.of(PluginKind.REMOTE)
+                : Set.of();
     }
 }

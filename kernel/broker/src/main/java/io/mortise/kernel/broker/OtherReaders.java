@@ -2,18 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.admin.RunningProtocols;
-import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.partition.ReclaimablePartition;
-import io.mortise.kernel.session.SessionRegistry;
-import io.mortise.kernel.session.SubscribedTopics;
 import io.mortise.kernel.topic.RetentionMode;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
-import io.mortise.spi.protocol.ConsumerGroups.Group;
-import io.mortise.spi.protocol.ConsumerGroups.Position;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.slf4j.Logger;
@@ -35,16 +29,8 @@ final class OtherReaders implements Topics.TopicListener {
 
     private final Topics topics;
     private final Scheduler scheduler;
-    private final SessionRegistry sessions;
-    private final ConnectorRuntime connectors;
-    private final RunningProtocols protocols;
+    private final List<TopicReaders> readers;
     private final Readiness readiness;
-
-    /**
-     * The topics for which no consumer group had a position. One search after each start or change
-     * of the topic is enough, because a later group is noticed when it reads.
-     */
-    private final Set<TopicId> groupsSearched = ConcurrentHashMap.newKeySet();
 
     /** The readers of topics whose new mode is not stored yet. */
     private final Map<TopicId, String> noticed = new ConcurrentHashMap<>();
@@ -52,23 +38,16 @@ final class OtherReaders implements Topics.TopicListener {
     private final Set<TopicId> storing = ConcurrentHashMap.newKeySet();
 
     OtherReaders(
-            Topics topics,
-            Scheduler scheduler,
-            SessionRegistry sessions,
-            ConnectorRuntime connectors,
-            RunningProtocols protocols,
-            Readiness readiness) {
+            Topics topics, Scheduler scheduler, List<TopicReaders> readers, Readiness readiness) {
         this.topics = topics;
         this.scheduler = scheduler;
-        this.sessions = sessions;
-        this.connectors = connectors;
-        this.protocols = protocols;
+        this.readers = readers;
         this.readiness = readiness;
     }
 
     @Override
     public void changed(Topic topic) {
-        groupsSearched.remove(topic.id());
+        readers.forEach(it -> it.topicChanged(topic));
         boolean watched = RetentionMode.configured(topic) == RetentionMode.AUTO;
         Runnable watcher = watched ? () -> notice(topic, "a client of another protocol") : null;
         for (int i = 0; i < topic.partitionCount(); i++) {
@@ -80,7 +59,7 @@ final class OtherReaders implements Topics.TopicListener {
 
     @Override
     public void deleted(Topic topic) {
-        groupsSearched.remove(topic.id());
+        readers.forEach(it -> it.topicChanged(topic));
         noticed.remove(topic.id());
     }
 
@@ -118,41 +97,7 @@ final class OtherReaders implements Topics.TopicListener {
         if (!readiness.pendingSteps().isEmpty() || !readiness.areSessionsReplayed()) {
             return false; // A protocol lists no groups until it has loaded them.
         }
-        List<Topic> subscribed = SubscribedTopics.among(candidates, sessions);
-        if (subscribed == null) {
-            return false;
-        }
-        subscribed.forEach(topic -> notice(topic, "an MQTT session"));
-        candidates.stream().filter(connectors::reads).forEach(it -> notice(it, "a connector"));
-        findGroups(candidates);
-        return true;
-    }
-
-    /** Finds the groups that read a topic before its mode became {@code auto}. */
-    private void findGroups(Collection<Topic> candidates) {
-        List<Topic> searched =
-                candidates.stream().filter(it -> !groupsSearched.contains(it.id())).toList();
-        // Marked first, so that a change during the search causes another one.
-        searched.forEach(it -> groupsSearched.add(it.id()));
-        try {
-            searched.stream().map(Topic::tenant).distinct().forEach(this::findGroupsOf);
-        } catch (RuntimeException e) {
-            searched.forEach(it -> groupsSearched.remove(it.id()));
-            throw e;
-        }
-    }
-
-    private void findGroupsOf(TenantId tenant) {
-        protocols.eachGroup(tenant, (_, _) -> true, (_, group) -> noticeGroup(tenant, group));
-    }
-
-    private void noticeGroup(TenantId tenant, Group group) {
-        for (Position position : group.positions()) {
-            Topic topic = topics.find(tenant, position.topic());
-            if (topic != null && RetentionMode.configured(topic) == RetentionMode.AUTO) {
-                notice(topic, "a consumer group");
-            }
-        }
+        return readers.stream().allMatch(it -> it.findDormant(candidates, this::notice));
     }
 
     private void store(Topic topic) {

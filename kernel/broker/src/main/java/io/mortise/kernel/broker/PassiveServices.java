@@ -9,10 +9,11 @@ import io.mortise.kernel.admin.PassiveAdministration;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.security.BrokerSecurity;
-import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.spi.Registration;
 
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class PassiveServices {
     private static final Set<PluginKind> ADMIN = Set.of(PluginKind.ADMIN);
     private static final long FOLLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final NodeServices node;
+    private final NodeComponents node;
     private final PluginHost plugins;
 
     private final BrokerSecurity security;
@@ -54,23 +55,27 @@ final class PassiveServices {
      *
      * @param closings receives the close action of each component that is started
      */
-    PassiveServices(NodeServices node, ClusterNode cluster, MemberRelay relay, Closings closings)
+    PassiveServices(NodeComponents node, ClusterNode cluster, MemberRelay relay, Closings closings)
             throws IOException {
-        PluginEnvironment environment = node.environment();
+        PluginEnvironment environment = node.core().environment();
         this.node = node;
-        this.plugins = node.plugins();
+        this.plugins = node.core().plugins();
 
         this.security = NodeParts.security(node.options(), environment, closings);
         this.console =
                 new ConsoleAccess(
-                        node.files(), environment, security, node.listeners(), node.config());
+                        node.core().files(),
+                        environment,
+                        security,
+                        node.core().listeners(),
+                        node.config());
         this.administration =
                 new PassiveAdministration(
                         node.directory().nodeId(),
                         BrokerLifecycle.version(),
                         cluster,
                         environment.metadata(),
-                        node.listeners(),
+                        node.core().listeners(),
                         console.logins(),
                         new StorageRoutes(node.logs(), node.topicNames(), node.disks()::usage),
                         relay::isListening,
@@ -79,19 +84,13 @@ final class PassiveServices {
                 new PassiveAdminActivator(
                         administration,
                         environment,
-                        node.listeners(),
-                        node.memory(),
+                        node.core().listeners(),
+                        node.core().memory(),
                         security,
                         console,
                         relay.connections());
-        this.control = admins.openControl(node.files().root(), plugins, closings);
-        plugins.register(
-                new AuthenticatorActivator(
-                        environment,
-                        security,
-                        new MetadataUsers(environment.metadata()),
-                        node.listeners(),
-                        node.options().config().anonymous()));
+        this.control = admins.openControl(node.core().files().root(), plugins, closings);
+        NodeParts.registerAuthenticators(node.core(), security);
         plugins.register(admins);
         closings.push(
                 new ResourceSampler(node.logs(), node.disks(), cluster)
@@ -104,7 +103,7 @@ final class PassiveServices {
     private synchronized void followDesiredStates() {
         if (following) {
             requireNonNull(plugins.member()).follow();
-            plugins.followDesiredStates(RemoteStorage.PLUGINS);
+            plugins.followDesiredStates(NodeParts.storeKinds(node.core()));
             plugins.followDesiredStates(AUTH);
             plugins.followDesiredStates(ADMIN);
         }
@@ -124,7 +123,7 @@ final class PassiveServices {
         List<Registration> held =
                 plugins.descriptors().stream()
                         .filter(it -> it.kind() == PluginKind.ADMIN)
-                        .map(it -> node.listeners().hold(it.id()))
+                        .map(it -> node.core().listeners().hold(it.id()))
                         .toList();
         plugins.stopKinds(ADMIN);
         return () -> held.forEach(Registration::close);

@@ -4,6 +4,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ClientSupervision;

@@ -19,6 +19,11 @@ import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.node.NodeServices;
+import io.mortise.kernel.node.PendingMigration;
+import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.node.RemoteService;
+import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.partition.file.EpochFloor;
 import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.LifecycleLimits;
@@ -43,6 +48,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -114,16 +120,12 @@ final class Restore {
                 files -> {
                     DiskFileLayer scratch = files.below(DOWNLOAD);
                     var fetched =
-                            RemoteRestore.fetch(
+                            fetch(
                                     options,
                                     scratch,
                                     found -> requireNode(options, found, "the backup"));
                     BackupSummary restored =
-                            new Restore(
-                                            options,
-                                            scratch.root().resolve(RemoteRestore.FILE),
-                                            fetched.records())
-                                    .restore(files);
+                            new Restore(options, fetched.file(), fetched.records()).restore(files);
                     delete(files, DOWNLOAD);
                     return restored;
                 });
@@ -135,9 +137,38 @@ final class Restore {
         var temporary = new DiskFileLayer(Path.of(System.getProperty("java.io.tmpdir")));
         String folder = "mortise-verify-" + Long.toHexString(SystemRandom.secure().nextLong());
         try {
-            return RemoteRestore.fetch(options, temporary.below(folder), null).summary();
+            return fetch(options, temporary.below(folder), null).summary();
         } finally {
             delete(temporary, folder);
+        }
+    }
+
+    private static RemoteService.FetchedBackup fetch(
+            BrokerOptions options,
+            DiskFileLayer scratch,
+            @Nullable Consumer<BackupSummary> beforeTakeOver)
+            throws IOException, InterruptedException {
+        RemoteService remote = new NodeServices().find(RemoteService.class);
+        if (remote == null) {
+            throw NodeServices.missing("the backup is in an object store", "remote");
+        }
+        RandomGenerator random = SystemRandom.secure();
+        try (var scheduler = new VirtualThreadScheduler("mortise-restore");
+                var metrics = new BrokerMetrics();
+                var metadata =
+                        Metadata.open(
+                                new LocalMetadataLog(scratch, METADATA, 4 << 20),
+                                scheduler,
+                                random);
+                var plugins = host(options, scratch, scheduler, metadata)) {
+            var environment =
+                    new PluginEnvironment(new SystemClock(), scheduler, random, metrics, metadata);
+            return remote.fetchBackup(
+                    options.config().remoteStorage(),
+                    environment,
+                    plugins,
+                    scratch,
+                    beforeTakeOver);
         }
     }
 
@@ -330,7 +361,7 @@ final class Restore {
         }
     }
 
-    static PluginHost host(
+    private static PluginHost host(
             BrokerOptions options,
             DiskFileLayer files,
             VirtualThreadScheduler scheduler,

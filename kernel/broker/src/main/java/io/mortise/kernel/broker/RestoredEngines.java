@@ -6,6 +6,8 @@ import io.mortise.kernel.backup.BackedUpLog;
 import io.mortise.kernel.backup.LogRestoration;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.node.HostedStorageContext;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.engine.PlaceFile;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;

@@ -6,9 +6,11 @@ package io.mortise.kernel.broker;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.cluster.ClusterDefinitions;
+import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.node.RemoteService;
 import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -43,7 +45,9 @@ final class SharedSettings implements AutoCloseable {
     private static final int MAX_LIBRARIES = 200;
     private static final int MAX_REASON_LENGTH = 500;
 
-    private final NodeServices node;
+    private final NodeComponents node;
+    private final ClusterNode cluster;
+    private final @Nullable RemoteService remote;
     private final BrokerConfig config;
     private final String topics;
     private final List<String> keys;
@@ -52,21 +56,24 @@ final class SharedSettings implements AutoCloseable {
     private volatile String usersDigest = "";
     private volatile Set<String> libraries = Set.of();
 
-    SharedSettings(NodeServices node, List<String> keys) {
+    SharedSettings(NodeComponents node, ClusterNode cluster) {
+        this.cluster = cluster;
+        this.remote = node.core().services().find(RemoteService.class);
         this.node = node;
         this.config = node.options().config();
         this.topics = ClusterDefinitions.text(config.topics());
-        this.keys = keys;
+        this.keys = cluster.keyFingerprints();
         refresh();
-        this.refreshing = node.environment().scheduler().repeat(this::refresh, REFRESH_NANOS);
+        this.refreshing =
+                node.core().environment().scheduler().repeat(this::refresh, REFRESH_NANOS);
     }
 
     /** Returns the inventory without blocking. */
     NodeInventory inventory() {
-        MemberBundles bundles = requireNonNull(node.plugins().member());
+        MemberBundles bundles = requireNonNull(node.core().plugins().member());
         long followedVersion = bundles.followedVersion();
         Map<String, NodeInventory.Plugin> plugins = new TreeMap<>();
-        for (PluginStatus it : node.plugins().list()) {
+        for (PluginStatus it : node.core().plugins().list()) {
             plugins.put(
                     it.id(),
                     plugin(
@@ -93,8 +100,8 @@ final class SharedSettings implements AutoCloseable {
                 libraries,
                 List.copyOf(plugins.values()),
                 followedVersion,
-                node.remote().monitor().seenEpoch(),
-                node.remote().isClaimedSinceStart(node.cluster()));
+                remote == null ? 0 : remote.seenEpoch(),
+                remote != null && remote.isClaimedSinceStart(cluster));
     }
 
     private static NodeInventory.Plugin plugin(
@@ -118,7 +125,7 @@ final class SharedSettings implements AutoCloseable {
         UsersFile users = node.config().users();
         usersDigest = users == null ? "" : users.digest();
         try {
-            libraries = findLibraries(node.files());
+            libraries = findLibraries(node.core().files());
         } catch (IOException e) {
             LOG.debug("Cannot list the drivers and archives of plugins", e);
         }

@@ -6,6 +6,8 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.broker.ProtocolActivator.ActiveProtocol;
 import io.mortise.kernel.listener.ConnectionRelay;
 import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.node.HostedContext;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
 import io.mortise.kernel.plugin.PluginScope;

@@ -3,6 +3,8 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.node.HostedStorageContext;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.node.HostedContext;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;

@@ -33,17 +33,20 @@ final class UsersFileActivation {
     private static final Logger LOG = LoggerFactory.getLogger(UsersFileActivation.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final NodeServices node;
+    private final NodeComponents node;
+    private final @Nullable ClusterNode cluster;
     private final BrokerOptions options;
     private final BrokerSecurity security;
     private final Scheduler scheduler;
     private volatile boolean done;
 
-    UsersFileActivation(NodeServices node, BrokerSecurity security) {
+    UsersFileActivation(
+            NodeComponents node, BrokerSecurity security, @Nullable ClusterNode cluster) {
+        this.cluster = cluster;
         this.node = node;
         this.options = node.options();
         this.security = security;
-        this.scheduler = node.environment().scheduler();
+        this.scheduler = node.core().environment().scheduler();
     }
 
     /**
@@ -73,11 +76,11 @@ final class UsersFileActivation {
 
     private void tryImport() {
         UsersFile file = currentFile();
-        ClusterNode cluster = node.cluster();
+
         if (file != null && cluster != null && security.hasUsers() && !isAgreed(file, cluster)) {
             return;
         }
-        FeatureLevel level = node.environment().metadata().featureLevel();
+        FeatureLevel level = node.core().environment().metadata().featureLevel();
         if (file != null
                 && !level.includes(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS)
                 && file.hasGroupsOrUserNames()) {
@@ -87,7 +90,7 @@ final class UsersFileActivation {
         if (file == null) {
             return;
         }
-        var usersImport = new UsersImport(node.environment().metadata(), security);
+        var usersImport = new UsersImport(node.core().environment().metadata(), security);
         String administrator = AdministratorImport.name(options.conf());
         switch (options.config().usersFileMode()) {
             case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
@@ -116,7 +119,7 @@ final class UsersFileActivation {
      */
     private @Nullable UsersFile currentFile() {
         ConfigDirectory conf = options.conf();
-        if (node.cluster() == null || conf == null) {
+        if (cluster == null || conf == null) {
             return options.users();
         }
         try {

@@ -1,11 +1,11 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles the kernel's packages and the plugins into a running broker. {@link
- * io.mortise.kernel.broker.BrokerLifecycle} starts them in order, and {@link
- * io.mortise.kernel.broker.EmbeddedBroker} is the API for other programs.
+ * Assembles the kernel's packages and the plugins into a running broker. One class for each role
+ * starts them in order, and {@link io.mortise.kernel.broker.EmbeddedBroker} is the API for other
+ * programs.
  *
- * <p>Imports all other packages of the kernel.
+ * <p>Imports all other packages of the kernel, except those of its optional modules.
  *
  * <ul>
  *   <li>A broker that would accept unauthenticated clients from other machines does not start

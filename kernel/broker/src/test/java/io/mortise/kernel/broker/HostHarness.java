@@ -9,6 +9,7 @@ import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.BundleTrust;
 import io.mortise.kernel.plugin.LifecycleLimits;

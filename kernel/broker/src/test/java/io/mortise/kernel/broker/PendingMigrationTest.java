@@ -6,6 +6,7 @@ package io.mortise.kernel.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.node.PendingMigration;
 import io.mortise.kernel.runtime.DiskFileLayer;
 
 import org.junit.jupiter.api.io.TempDir;

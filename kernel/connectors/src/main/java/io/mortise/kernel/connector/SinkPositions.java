@@ -34,6 +34,8 @@ import java.util.function.Function;
 final class SinkPositions {
     private static final Logger LOG = LoggerFactory.getLogger(SinkPositions.class);
 
+    private static final String EXPORT_NOTES = "/exported";
+
     private final TaskGroup group;
     private final ConnectorDefinition definition;
 
@@ -315,6 +317,28 @@ final class SinkPositions {
         return offsets;
     }
 
+    /**
+     * Counts a topic's records after the offsets that the broker has stored or noted for a sink.
+     * Needs no plugin.
+     */
+    static long lastKnownLag(Positions store, ConnectorDefinition sink, Topic topic) {
+        Map<String, String> texts = new HashMap<>(store.read(sink.tenant(), sink.name()));
+        texts.putAll(store.read(sink.tenant(), sink.name() + EXPORT_NOTES));
+        long lag = 0;
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = topic.partition(i);
+            if (partition != null) {
+                String[] fields = fieldsOf(partition, texts);
+                long next =
+                        Math.max(
+                                partition.logStartOffset(),
+                                fields == null ? 0 : Long.parseLong(fields[0]));
+                lag += Math.max(0, partition.lastStableOffset() - next);
+            }
+        }
+        return lag;
+    }
+
     /** Splits a partition's text. Returns null if there is none, or it is of a deleted topic. */
     private static String @Nullable [] fieldsOf(Partition partition, Map<String, String> texts) {
         String text = texts.get(key(partition));
@@ -334,7 +358,7 @@ final class SinkPositions {
     }
 
     private String exportNotes() {
-        return definition.name() + "/exported";
+        return definition.name() + EXPORT_NOTES;
     }
 
     private String epochNotes() {

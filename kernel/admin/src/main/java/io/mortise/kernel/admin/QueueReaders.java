@@ -1,0 +1,97 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.queue.NamedQueue;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.QueueCounts;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The queues that read a topic. An empty queue does not depend on it, because its bindings also
+ * match a new topic of that name.
+ */
+public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningProtocols protocols)
+        implements TopicReaders {
+    @Override
+    public String noun() {
+        return "queue";
+    }
+
+    @Override
+    public boolean preventsDeletion() {
+        return true;
+    }
+
+    @Override
+    public void list(AdminCall call, Topic topic, Page<Reader> page) {
+        for (NamedQueue queue : AdministeredQueue.all(queues, topic.tenant())) {
+            String name = queue.spec().name();
+            String key = "queue/" + name;
+            if (page.wants(key)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
+                Reader reader = reader(queue, topic);
+                if (reader != null) {
+                    page.offer(key, reader);
+                }
+            }
+        }
+    }
+
+    /** Returns null if the queue does not read the topic. */
+    private @Nullable Reader reader(NamedQueue queue, Topic topic) {
+        long pending = AdministeredQueue.pendingIn(queue, topic);
+        boolean stream = AdministeredQueue.isStreamOver(queue, topic, protocols);
+        boolean reads =
+                pending > 0
+                        || stream
+                        || queue.filters().stream()
+                                .anyMatch(
+                                        it ->
+                                                TopicConsumerRoutes.matches(
+                                                        topics, it.addresses(), topic));
+        QueueCounts counts = reads ? AdministeredQueue.counts(queue) : null;
+        return counts == null
+                ? null
+                : new Reader(
+                        "queue",
+                        queue.spec().name(),
+                        null,
+                        null,
+                        counts.consumers(),
+                        stream ? null : pending);
+    }
+
+    @Override
+    public Stream<Dependent> dependents(Topic topic, int limit) {
+        return AdministeredQueue.all(queues, topic.tenant()).stream()
+                .flatMap(queue -> Stream.ofNullable(dependent(queue, topic)))
+                .limit(limit);
+    }
+
+    private @Nullable Dependent dependent(NamedQueue queue, Topic topic) {
+        long pending = AdministeredQueue.pendingIn(queue, topic);
+        if (pending > 0) {
+            return new Dependent(queue.spec().name(), pending + " pending");
+        }
+        return AdministeredQueue.isStreamOver(queue, topic, protocols)
+                ? new Dependent(queue.spec().name(), "a stream")
+                : null;
+    }
+
+    /** Finds none, because queues hold the messages that they need. */
+    @Override
+    public boolean findDormant(Collection<Topic> candidates, BiConsumer<Topic, String> found) {
+        return true;
+    }
+}

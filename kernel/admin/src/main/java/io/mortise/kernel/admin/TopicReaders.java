@@ -1,0 +1,58 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** One kind of the readers that topics can have. Thread-safe; the methods may block. */
+public interface TopicReaders {
+    /**
+     * One row of {@code /topics/{name}/consumers}.
+     *
+     * @param id the id of a client's connection
+     * @param consumers the connected members of a group, the consumers of a queue, or the tasks of
+     *     a connector
+     * @param backlog the topic's messages that the reader has not finished, or null if unknown
+     */
+    record Reader(
+            String kind,
+            String name,
+            @Nullable String protocol,
+            @Nullable String id,
+            int consumers,
+            @Nullable Long backlog) {}
+
+    /** A reader that would lose messages with the topic. */
+    record Dependent(String name, @Nullable String detail) {}
+
+    /** Returns the name of this kind in messages. */
+    String noun();
+
+    /**
+     * Returns true if a dependent makes a deletion need force, and false if it causes only a
+     * warning.
+     */
+    boolean preventsDeletion();
+
+    /** Offers the readers that the caller may see. */
+    void list(AdminCall call, Topic topic, Page<Reader> page);
+
+    Stream<Dependent> dependents(Topic topic, int limit);
+
+    /**
+     * Finds the readers that need acknowledged messages, although they may not be reading now.
+     *
+     * @param found receives a topic and a description of its reader
+     * @return false if they cannot be determined yet
+     */
+    boolean findDormant(Collection<Topic> candidates, BiConsumer<Topic, String> found);
+
+    /** Called when a topic has been changed or deleted. Does not block. */
+    default void topicChanged(Topic topic) {}
+}

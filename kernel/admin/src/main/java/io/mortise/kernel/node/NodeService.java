@@ -1,0 +1,33 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.node;
+
+import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.plugin.PluginKind;
+
+import java.io.IOException;
+import java.util.Set;
+
+/**
+ * An optional part of the kernel, which {@link java.util.ServiceLoader} creates anew for each
+ * opening of a node. One thread calls the methods that apply to the node's role. A service
+ * registers its close actions in {@link NodeCore#closings}.
+ */
+public interface NodeService {
+    /** Returns the position among the services. Lower ones start earlier and close later. */
+    int order();
+
+    /** Returns the kinds of plugins that only this service can run. */
+    default Set<PluginKind> pluginKinds() {
+        return Set.of();
+    }
+
+    /** Called on a single node or a member before any log is opened. */
+    default void open(NodeCore node, LogHost logs) throws IOException, InterruptedException {}
+
+    /** Called when a single node or an elected member is about to start its serving plugins. */
+    default void activate(ActiveNode node) throws IOException {}
+
+    /** Called when those plugins have started or failed. */
+    default void started(ActiveNode node) {}
+}

@@ -1,0 +1,45 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.node;
+
+import io.mortise.kernel.cluster.ClusterDefinitions;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Marks data as restored or recovered: records may have been lost at the end of any leader epoch up
+ * to the stored one. The mark is in the metadata, so that it reaches all nodes of a later cluster.
+ */
+public final class RestoreMark {
+    /**
+     * How far leader epochs jump. Clients may have seen epochs that only the lost data had, and
+     * notice the loss only if those are not used again.
+     */
+    public static final int EPOCH_MARGIN = 100_000;
+
+    /** It is not a valid plugin id, so no plugin sees the definition. */
+    private static final String OWNER = "$restore";
+
+    private static final String NAME = "epoch";
+
+    private RestoreMark() {}
+
+    /** Returns the records that set the mark and detach the data from any earlier cluster. */
+    public static List<MetadataRecord> records(MetadataImage image, int leaderEpoch) {
+        List<MetadataRecord> records = new ArrayList<>(ClusterDefinitions.removal(image));
+        records.add(new DefinitionPut(OWNER, NAME, Integer.toString(leaderEpoch)));
+        return records;
+    }
+
+    /** Returns the epoch, or -1 if there is no mark. */
+    public static int read(MetadataImage image) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, NAME));
+        return text == null ? -1 : Integer.parseInt(text);
+    }
+}

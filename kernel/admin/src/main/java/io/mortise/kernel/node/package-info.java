@@ -1,0 +1,20 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The contract between a node and its optional services, which are modules that the rest of the
+ * kernel does not import.
+ *
+ * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code config}, {@code delivery},
+ * {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
+ * partition.settings}, {@code plugin}, {@code position}, {@code runtime}, {@code session}, {@code
+ * topic}.
+ *
+ * <ul>
+ *   <li>A broker without an optional module serves all protocols, and refuses data that needs the
+ *       module ({@code OptionalModulesTest}).
+ * </ul>
+ */
+@NullMarked
+package io.mortise.kernel.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,52 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.client.ClientSupervisor;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.quota.TenantQuotas;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.spi.Registration;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** The steps of {@link ActiveServices} that differ between a single node and an elected member. */
+interface ActiveRole {
+    /** Returns the membership for status queries, or null on a single node. */
+    @Nullable ClusterNode cluster();
+
+    /** Returns the name of the metadata's carrier. */
+    String carrier();
+
+    BrokerSecurity openSecurity();
+
+    ConsoleAccess openConsole(BrokerSecurity security) throws IOException;
+
+    /** Makes the append order continue after that of earlier leaders or processes. */
+    void continueOrder(AppendOrder order) throws IOException;
+
+    /**
+     * Takes over the leases of broker nodes, before the sessions are started.
+     *
+     * @return an action that begins to serve those nodes, once the sessions are replayed
+     */
+    Consumer<ClientSupervisor> lendSessions(
+            SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas);
+
+    /**
+     * Frees the admin ports for the plugins that serve {@code admin}. Close the result after their
+     * start.
+     */
+    Registration handOverAdminPorts(AdminRouter admin);
+
+    /** Returns the control socket if the node has opened it already. */
+    @Nullable ControlServer control();
+}

@@ -1,0 +1,300 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.client.ClientSupervisor;
+import io.mortise.kernel.cluster.AdminForwarding;
+import io.mortise.kernel.cluster.ClusterBundlePeers;
+import io.mortise.kernel.cluster.ClusterDefinitions;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.NodeDescription;
+import io.mortise.kernel.cluster.peer.ClusterKey;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
+import io.mortise.kernel.cluster.replication.Replicator;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.ratis.MetadataCarriers;
+import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.PendingMigration;
+import io.mortise.kernel.plugin.MemberBundles;
+import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.quota.TenantQuotas;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.SystemRandom;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.session.SessionLending;
+import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.admin.Administration.Alarm;
+import io.mortise.spi.broker.Broker.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Starts and stops one opening of a cluster's member, which is passive until it is elected. */
+final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
+    private static final List<AlarmKind> CLUSTER_ALARMS =
+            List.of(
+                    AlarmKind.WRITE_FAILED,
+                    AlarmKind.NO_LEADER,
+                    AlarmKind.MEMBER_DOWN,
+                    AlarmKind.REPLICA_BEHIND,
+                    AlarmKind.REPLICA_DAMAGED,
+                    AlarmKind.SLOW_DISK,
+                    AlarmKind.CLOCK_SKEW);
+
+    private final BrokerOptions options;
+    private final ClusterNode cluster;
+    private final NodeCore core;
+    private final NodeComponents node;
+
+    // Both are null until the node is connected.
+    private volatile @Nullable MemberRelay relay;
+    private volatile @Nullable PassiveServices passive;
+
+    /**
+     * Opens the node without connecting it.
+     *
+     * @param roles is notified of the member's role
+     * @param faults is shared by all openings
+     */
+    MemberLifecycle(BrokerOptions options, Replicator.Listener roles, ReplicaFaults faults)
+            throws IOException, InterruptedException {
+        this.options = options;
+        options.checkUsersFile(options.users());
+        ClusterKey key = options.clusterKey();
+        BrokerConfig config = options.config();
+        try {
+            var files = new DiskFileLayer(options.data());
+            String where = files.root().toString();
+            PendingMigration.detect(files);
+            DataDirectory directory =
+                    closings.add(
+                            DataDirectory.openAsMember(
+                                    files, where, config.nodeId(), SystemRandom.secure()),
+                            DataDirectory::close);
+            NodeRuntime runtime =
+                    NodeRuntime.open(
+                            options,
+                            files,
+                            config.logs().ringBytes() + ClusterNode.DIRECT_BYTES,
+                            closings);
+            this.cluster =
+                    new ClusterNode(
+                            requireNonNull(config.cluster()),
+                            directory.nodeId(),
+                            key,
+                            files,
+                            !DataDirectory.isOfMember(files, where),
+                            MetadataCarriers.local(files),
+                            faults,
+                            options.clock(),
+                            runtime.scheduler(),
+                            runtime.random(),
+                            runtime.metrics().kernel(),
+                            roles);
+            Metadata metadata = cluster.replicator().metadata();
+            NodeStorage.adopt(metadata, runtime, directory);
+            this.core = NodeParts.core(runtime, metadata, this::isPassive);
+            core.plugins().shareWith(new ClusterBundlePeers(cluster));
+            var storage =
+                    new NodeStorage(runtime, core, directory, cluster.replicator().replicas());
+            this.node =
+                    storage.openTopics(
+                            ClusterDefinitions.topics(metadata.image(), config.topics()),
+                            () -> cluster.sharedEngines(storage.logs().engines()),
+                            () -> Math.max(2, cluster.size()));
+            closings.push(ClusterDefinitions.onTopics(metadata, node.topics()::usePolicy));
+            closings.push(cluster); // leaves the group before the logs are closed
+            CLUSTER_ALARMS.forEach(kind -> core.alarms().add(kind, () -> clusterAlarms(kind)));
+            storage.monitor(this::acceptsClients);
+        } catch (IOException | RuntimeException | InterruptedException | Error failed) {
+            close();
+            throw failed;
+        }
+    }
+
+    private Stream<String> clusterAlarms(AlarmKind kind) {
+        return cluster.alarms().stream()
+                .filter(it -> it.name().equals(kind.label()))
+                .map(Alarm::message);
+    }
+
+    /**
+     * Opens the peer link, the relay and the administration of a cluster's member.
+     *
+     * @param lastFailure why the node was reopened, or null at the first opening
+     * @return a stage that completes when this node can {@link #join} its cluster
+     */
+    CompletionStage<Void> connect(@Nullable String lastFailure) throws IOException {
+        requireNoRecovery();
+        CompletionStage<Void> entered = cluster.connect(node.logs(), describe(lastFailure));
+        ClusterBundlePeers.serve(
+                cluster.link(), bundles(), core.environment().scheduler()::execute);
+        relay =
+                closings.add(
+                        new MemberRelay(
+                                cluster,
+                                options.config(),
+                                listeners(),
+                                core.environment().metadata(),
+                                core.environment().scheduler(),
+                                this::isReady),
+                        MemberRelay::close);
+        passive = new PassiveServices(node, cluster, relay, closings);
+        return entered.runAfterBoth(logsOpened(), () -> {});
+    }
+
+    private NodeDescription describe(@Nullable String lastFailure) {
+        List<Endpoint> endpoints =
+                new ConfiguredListeners(options, options.config()).plannedEndpoints();
+        var shared = closings.add(new SharedSettings(node, cluster), SharedSettings::close);
+        return new NodeDescription(
+                version(),
+                shared::inventory,
+                endpoints,
+                shared::digests,
+                lastFailure,
+                node.readiness()::ready);
+    }
+
+    /** Returns the state that {@code /health/ready} reports, in any role. */
+    private boolean acceptsClients() {
+        PassiveServices member = passive;
+        return node.readiness().ready() || (member != null && member.isReady());
+    }
+
+    /** See {@link ClusterNode#join}. */
+    boolean join() throws IOException {
+        if (!cluster.join()) {
+            return false;
+        }
+        // Loading the protocols' classes would take a large part of a failover.
+        Replicator replicator = cluster.replicator();
+        core.environment()
+                .scheduler()
+                .execute(
+                        () ->
+                                plugins()
+                                        .preload(
+                                                PluginKind.PROTOCOL,
+                                                () ->
+                                                        replicator.role()
+                                                                == Replicator.Role.PASSIVE));
+        return true;
+    }
+
+    /** Starts serving clients. If this fails, the caller must close the node. */
+    void activate() throws IOException, InterruptedException {
+        cluster.raiseFeatureLevel().toCompletableFuture().join();
+        requireNonNull(relay).activate();
+        node.logs().promote();
+        requireNonNull(passive).activate();
+        plugins().refreshDesiredStates();
+        plugins().start(NodeParts.storeKinds(core));
+        // Without a lease no request can be answered, so waiting for it delays no other client.
+        listeners().fenceInput(cluster.replicator()::awaitLease);
+        serve(this);
+        AdminForwarding.serve(cluster.link(), administration());
+    }
+
+    /**
+     * Closes a cluster's member that has lost its leadership or cannot follow. The cluster may
+     * still commit pending appends, so clients are disconnected before those fail: a refusal would
+     * tell them that their message was not stored.
+     */
+    void abandon() {
+        node.readiness().stopping();
+        requireNonNull(relay).close();
+        listeners().disconnectAll();
+        plugins().skipDraining();
+        try {
+            cluster.resign();
+        } catch (IOException | RuntimeException failed) {
+            LOG.error("Failed to give up the leadership; continuing to close the node", failed);
+        }
+        node.logs().abandon(new Refusal(Reason.NOT_LEADER, "this node is not the leader any more"));
+        close();
+    }
+
+    /** Describes the plugins and the recovery that have failed on this active node. */
+    List<String> failedServices() {
+        List<String> failures = new ArrayList<>(node.readiness().failedServices());
+        bundles().problems().keySet().forEach(id -> failures.add("it lacks plugin '" + id + "'"));
+        return failures;
+    }
+
+    MemberBundles bundles() {
+        return requireNonNull(plugins().member());
+    }
+
+    @Override
+    NodeComponents node() {
+        return node;
+    }
+
+    @Override
+    public ClusterNode cluster() {
+        return cluster;
+    }
+
+    @Override
+    public String carrier() {
+        return "cluster";
+    }
+
+    @Override
+    public BrokerSecurity openSecurity() {
+        return requireNonNull(passive).security();
+    }
+
+    @Override
+    public ConsoleAccess openConsole(BrokerSecurity security) {
+        return requireNonNull(passive).console();
+    }
+
+    @Override
+    public void continueOrder(AppendOrder order) {
+        order.advanceTo(cluster.replicator().trackOrder(order::issued));
+    }
+
+    @Override
+    public Consumer<ClientSupervisor> lendSessions(
+            SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas) {
+        var lending = new SessionLending(sessions, services, core.environment().metrics().kernel());
+        return closings.add(
+                        new BrokerNodeService(core, cluster, services, lending, quotas),
+                        BrokerNodeService::close)
+                ::start;
+    }
+
+    @Override
+    public Registration handOverAdminPorts(AdminRouter admin) {
+        admin.markActiveMember();
+        return requireNonNull(passive).handOverAdminPorts();
+    }
+
+    @Override
+    public @Nullable ControlServer control() {
+        return requireNonNull(passive).control();
+    }
+}

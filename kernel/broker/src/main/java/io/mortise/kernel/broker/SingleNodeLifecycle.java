@@ -1,0 +1,233 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.client.ClientSupervisor;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataLog;
+import io.mortise.kernel.metadata.ratis.MetadataCarriers;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.PendingMigration;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.kernel.quota.TenantQuotas;
+import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.SystemRandom;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.kernel.topic.EngineCatalog;
+import io.mortise.kernel.topic.TopicLogs;
+import io.mortise.kernel.topic.TopicPolicy;
+import io.mortise.spi.Durability;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Starts and stops a node that is in no cluster. */
+final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
+    private static final Logger LOG = LoggerFactory.getLogger(SingleNodeLifecycle.class);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private final BrokerOptions options;
+    private final NodeCore core;
+    private final NodeComponents node;
+
+    /** Opens a node and starts serving clients. */
+    static SingleNodeLifecycle start(BrokerOptions options)
+            throws IOException, InterruptedException {
+        var lifecycle = new SingleNodeLifecycle(options);
+        try {
+            lifecycle.requireNoRecovery();
+            lifecycle.serve(lifecycle);
+            return lifecycle;
+        } catch (IOException | RuntimeException | InterruptedException | Error failed) {
+            lifecycle.close();
+            throw failed;
+        }
+    }
+
+    /** Opens a node without serving clients. */
+    SingleNodeLifecycle(BrokerOptions options) throws IOException, InterruptedException {
+        this.options = options;
+        options.checkUsersFile(options.users());
+        BrokerConfig config = options.config();
+        try {
+            var files = new DiskFileLayer(options.data());
+            PendingMigration.detect(files);
+            DataDirectory directory =
+                    closings.add(
+                            DataDirectory.open(
+                                    files,
+                                    files.root().toString(),
+                                    config.nodeId(),
+                                    config.metadata().clusterId(),
+                                    SystemRandom.secure()),
+                            DataDirectory::close);
+            NodeRuntime runtime =
+                    NodeRuntime.open(options, files, config.logs().ringBytes(), closings);
+            this.core = NodeParts.core(runtime, openMetadata(runtime, directory), () -> false);
+            var storage = new NodeStorage(runtime, core, directory, null);
+            this.node =
+                    storage.openTopics(
+                            config.topics(),
+                            new LocalEngines(storage.logs(), core.plugins()),
+                            () -> 1);
+            requireStateEngine(node.topics());
+            storage.monitor(node.readiness()::ready);
+        } catch (IOException | RuntimeException | InterruptedException | Error failed) {
+            close();
+            throw failed;
+        }
+    }
+
+    private Metadata openMetadata(NodeRuntime runtime, DataDirectory directory) throws IOException {
+        MetadataLog log =
+                MetadataCarriers.choose(
+                        options.config().metadata(),
+                        runtime.files(),
+                        directory.clusterId(),
+                        directory.nodeId(),
+                        runtime.scheduler(),
+                        runtime.random(),
+                        options.clock());
+        Metadata metadata = Metadata.open(log, runtime.scheduler(), runtime.random());
+        NodeStorage.adopt(metadata, runtime, directory);
+        return metadata;
+    }
+
+    /**
+     * Refuses to start if the storage plugin of the queues or sessions has failed, because the
+     * broker would wait for their recovery for ever. A plugin that an operator installed is exempt,
+     * since only a running broker can replace it.
+     */
+    private void requireStateEngine(BrokerTopics opened) {
+        String key = "storage.engine";
+        String ofNewTopics =
+                options.config().topics().defaults().getOrDefault(key, TopicPolicy.builtIn(key));
+        for (String name : List.of(TopicNames.QUEUES, TopicNames.SESSIONS)) {
+            Topic topic = opened.find(TenantId.DEFAULT, name);
+            String id = "storage-" + (topic == null ? ofNewTopics : topic.config(key));
+            for (PluginStatus plugin : core.plugins().list()) {
+                if (plugin.id().equals(id)
+                        && plugin.shipped()
+                        && plugin.state() == PluginState.FAILED) {
+                    throw new RefusedException(
+                            Reason.STORAGE_UNAVAILABLE,
+                            "queues and sessions need the plugin '%s', which has failed; correct the cause in the log above, and start the broker again"
+                                    .formatted(id));
+                }
+            }
+        }
+    }
+
+    /** Waits until every protocol that has not failed is ready. Returns false on timeout. */
+    boolean awaitReady(long nanos) throws InterruptedException {
+        var ready = new CountDownLatch(1);
+        try (var looking = core.environment().scheduler().repeat(() -> look(ready), POLL_NANOS)) {
+            look(ready);
+            LOG.trace("Polling for readiness: {}", looking);
+            boolean serves = ready.await(nanos, TimeUnit.NANOSECONDS);
+            if (!serves) {
+                LOG.warn("Not ready yet: {}", node.readiness().pendingSteps());
+            }
+            return serves;
+        }
+    }
+
+    private void look(CountDownLatch ready) {
+        if (isReady()) {
+            ready.countDown();
+        }
+    }
+
+    @Override
+    NodeComponents node() {
+        return node;
+    }
+
+    @Override
+    public @Nullable ClusterNode cluster() {
+        return null;
+    }
+
+    @Override
+    public String carrier() {
+        return options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public BrokerSecurity openSecurity() {
+        return NodeParts.security(options, core.environment(), closings);
+    }
+
+    @Override
+    public ConsoleAccess openConsole(BrokerSecurity security) throws IOException {
+        return new ConsoleAccess(
+                core.files(), core.environment(), security, core.listeners(), node.config());
+    }
+
+    @Override
+    public void continueOrder(AppendOrder order) throws IOException {
+        closings.add(
+                new OrderClockFile(
+                        core.files(), order, options.clock(), core.environment().scheduler()),
+                OrderClockFile::close);
+    }
+
+    @Override
+    public Consumer<ClientSupervisor> lendSessions(
+            SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas) {
+        return _ -> {};
+    }
+
+    @Override
+    public Registration handOverAdminPorts(AdminRouter admin) {
+        return () -> {};
+    }
+
+    @Override
+    public @Nullable ControlServer control() {
+        return null;
+    }
+
+    /** The storage engines of a node that is not a member of a cluster. */
+    private record LocalEngines(TopicLogs logs, PluginHost plugins) implements EngineCatalog {
+        @Override
+        public Map<String, Set<Durability>> engines() {
+            return logs.engines();
+        }
+
+        @Override
+        public boolean isComplete() {
+            return plugins.list().stream()
+                    .filter(plugin -> plugin.kind() == PluginKind.STORAGE)
+                    .allMatch(plugin -> plugin.state() == PluginState.ACTIVE);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector.service;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.Page;
+import io.mortise.kernel.admin.TopicReaders;
+import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.SinkLags;
+import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The sinks and processors that read a topic. They do not prevent its deletion, as in Kafka
+ * Connect.
+ */
+record ConnectorReaders(ConnectorRuntime connectors, SinkLags lags) implements TopicReaders {
+    @Override
+    public String noun() {
+        return "connector";
+    }
+
+    @Override
+    public boolean preventsDeletion() {
+        return false;
+    }
+
+    @Override
+    public void list(AdminCall call, Topic topic, Page<Reader> page) {
+        for (ConnectorDefinition sink : lags.sinksOf(topic)) {
+            String name = sink.name();
+            String key = "connector/" + name;
+            if (page.wants(key)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.CONNECTOR, name)) {
+                page.offer(
+                        key,
+                        new Reader(
+                                noun(),
+                                name,
+                                null,
+                                null,
+                                connectors.status(name).tasks().size(),
+                                lags.lag(sink, topic)));
+            }
+        }
+    }
+
+    @Override
+    public Stream<Dependent> dependents(Topic topic, int limit) {
+        return lags.sinksOf(topic).stream()
+                .flatMap(
+                        sink -> {
+                            Long lag = lags.lag(sink, topic);
+                            return lag != null && lag == 0
+                                    ? Stream.empty()
+                                    : Stream.of(
+                                            new Dependent(
+                                                    sink.name(),
+                                                    lag == null ? null : lag + " pending"));
+                        })
+                .limit(limit);
+    }
+
+    @Override
+    public boolean findDormant(Collection<Topic> candidates, BiConsumer<Topic, String> found) {
+        candidates.stream()
+                .filter(connectors::reads)
+                .forEach(it -> found.accept(it, "a connector"));
+        return true;
+    }
+}

@@ -1,0 +1,366 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.AdminHandler;
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.CallerRights;
+import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.ConnectorStatus;
+import io.mortise.kernel.connector.SampleRecord;
+import io.mortise.kernel.connector.SinkTrial;
+import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The {@code /connectors} routes. Secrets are accepted in requests but never returned. */
+final class ConnectorRoutes {
+    /** Stands for all topics, which a connector without a topic list may access. */
+    private static final String ALL_TOPICS = "*";
+
+    private static final int DEFAULT_TRIAL_RECORDS = 5;
+
+    private final ConnectorRuntime connectors;
+    private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
+
+    private ConnectorRoutes(ConnectorRuntime connectors) {
+        this.connectors = connectors;
+    }
+
+    /** Adds the routes. */
+    static void add(AdminRouter router, ConnectorRuntime connectors) {
+        ConnectorRoutes routes = new ConnectorRoutes(connectors);
+        router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
+        router.route(
+                "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
+        router.route(
+                "POST",
+                "/connectors/validate",
+                Right.CHECKED_BY_HANDLER,
+                call -> routes.defining(it -> routes.validate(call, it)).handle(call));
+        router.route(
+                "POST",
+                "/connectors/test",
+                Right.CHECKED_BY_HANDLER,
+                routes.defining(routes::tested));
+        router.route("POST", "/connectors/try", Right.CHECKED_BY_HANDLER, routes::tryNew);
+        Right describe = Right.to(Operation.DESCRIBE, ResourceType.CONNECTOR);
+        Right delete = Right.to(Operation.DELETE, ResourceType.CONNECTOR);
+        String one = "/connectors/{name}";
+        router.route("GET", one, describe, call -> routes.row(call.variable("name")));
+        router.route("DELETE", one, delete, routes.entering(routes::remove));
+        String positions = one + "/positions";
+        router.route(
+                "GET",
+                positions,
+                describe,
+                routes.limited(call -> routes.positions(call.variable("name"))));
+        routes.altering(router, "PATCH", one, routes.limited(routes::update));
+        routes.altering(
+                router, "POST", one + "/pause", routes.limited(call -> routes.pause(call, true)));
+        routes.altering(
+                router, "POST", one + "/resume", routes.limited(call -> routes.pause(call, false)));
+        routes.altering(router, "POST", one + "/restart", routes.limited(routes::restart));
+        routes.altering(
+                router, "POST", one + "/tasks/{task}/restart", routes.limited(routes::restartTask));
+        routes.altering(router, "POST", one + "/replay", routes::replay);
+        routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
+        routes.altering(router, "POST", one + "/try", routes::tryExisting);
+        routes.altering(router, "PATCH", positions, routes.limited(routes::move));
+        routes.altering(router, "DELETE", positions, routes.limited(routes::reset));
+    }
+
+    /** Adds a route that changes or runs the connector named in the path. */
+    private void altering(AdminRouter router, String method, String path, AdminHandler handler) {
+        router.route(
+                method, path, Right.to(Operation.ALTER, ResourceType.CONNECTOR), entering(handler));
+    }
+
+    /** Refuses a caller from whom the tenant of the connector named in the path is isolated. */
+    private AdminHandler entering(AdminHandler handler) {
+        return call -> {
+            for (ConnectorDefinition connector : connectors.all()) {
+                if (connector.name().equals(call.variable("name"))) {
+                    call.rights().requireNotShutOut(connector.tenant());
+                }
+            }
+            return handler.handle(call);
+        };
+    }
+
+    /** Limits a handler that waits for the connector named in the path. */
+    private AdminHandler limited(Function<AdminCall, Object> handler) {
+        return call -> requests.run(call.variable("name"), () -> handler.apply(call));
+    }
+
+    /** Limits a handler that waits for the connector defined in the body. */
+    private AdminHandler defining(Function<ConnectorDefinition, Object> handler) {
+        return call -> {
+            ConnectorDefinition definition =
+                    defined(call, call.body("name", "plugin", "topics", "settings", "paused"));
+            return requests.run(definition.name(), () -> handler.apply(definition));
+        };
+    }
+
+    private Object list(AdminCall call) {
+        return Map.of(
+                "connectors",
+                connectors.all().stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE,
+                                                ResourceType.CONNECTOR,
+                                                it.name()))
+                        .map(this::row)
+                        .toList());
+    }
+
+    /**
+     * Checks that the caller is authorized for every topic that the connector reads or writes,
+     * because the connector acts on the caller's behalf.
+     */
+    private void judgeTopics(AdminCall call, ConnectorDefinition connector) {
+        CallerRights rights = call.rights();
+        boolean source = connectors.catalog().isSource(connector);
+        Operation operation = source ? Operation.WRITE : Operation.READ;
+        List<String> topics = connector.topics();
+        for (String topic : topics.isEmpty() ? List.of(ALL_TOPICS) : topics) {
+            if (topic.endsWith(ALL_TOPICS)) {
+                rights.requireOnTopics(
+                        connector.tenant(), operation, topic.substring(0, topic.length() - 1));
+            } else {
+                rights.require(connector.tenant(), operation, ResourceType.TOPIC, topic);
+            }
+        }
+        for (String output : connectors.catalog().outputs(connector)) {
+            rights.require(connector.tenant(), Operation.WRITE, ResourceType.TOPIC, output);
+        }
+        String letters = ConnectorRuntime.deadLetterTopic(connector);
+        if (letters != null) {
+            rights.require(connector.tenant(), Operation.WRITE, ResourceType.TOPIC, letters);
+        }
+    }
+
+    private Object create(ConnectorDefinition definition) {
+        connectors.create(definition).toCompletableFuture().join();
+        return row(definition);
+    }
+
+    /** Parses a definition from a request body and checks that the caller may create it. */
+    private ConnectorDefinition defined(AdminCall call, AdminCall.Body body) {
+        String name = body.text("name");
+        if (!name.matches("[a-zA-Z0-9._-]{1,100}")) {
+            throw AdminCall.invalid(
+                    "connector name '" + name + "' is not 1 to 100 characters of [a-zA-Z0-9._-]");
+        }
+        call.require(Operation.CREATE, ResourceType.CONNECTOR, name);
+        ConnectorDefinition definition =
+                new ConnectorDefinition(
+                        name,
+                        call.tenant(),
+                        body.text("plugin"),
+                        body.texts("topics"),
+                        body.settings("settings"),
+                        body.flag("paused"));
+        judgeTopics(call, definition);
+        return definition;
+    }
+
+    /**
+     * Only a caller who may alter a stored connector learns whether its secrets are the given ones.
+     */
+    private Object validate(AdminCall call, ConnectorDefinition given) {
+        ConnectorDefinition stored = findAlterable(call, given.name());
+        ConnectorDefinition definition =
+                call.anyQuery().flag("keepSecrets") && stored != null
+                        ? ConnectorRuntime.withStoredSecrets(given, stored)
+                        : given;
+        List<SettingFault> faults = connectors.catalog().faults(definition);
+        Map<String, Object> answer = new LinkedHashMap<>();
+        answer.put("valid", faults.isEmpty());
+        answer.put("errors", faults);
+        if (stored != null) {
+            answer.put("changedSettings", changedKeys(stored.settings(), definition.settings()));
+        }
+        return answer;
+    }
+
+    private @Nullable ConnectorDefinition findAlterable(AdminCall call, String name) {
+        for (ConnectorDefinition stored : connectors.all()) {
+            if (stored.name().equals(name)
+                    && !call.rights().isShutOut(stored.tenant())
+                    && call.allows(Operation.ALTER, ResourceType.CONNECTOR, name)) {
+                return stored;
+            }
+        }
+        return null;
+    }
+
+    private static List<String> changedKeys(Map<String, String> before, Map<String, String> after) {
+        return Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Object testExisting(AdminCall call) {
+        return tested(existing(call.variable("name")));
+    }
+
+    private Object tested(ConnectorDefinition definition) {
+        try {
+            connectors.test(definition);
+            return Map.of("ok", true, "message", "");
+        } catch (RefusedException refused) {
+            return Map.of("ok", false, "message", refused.refusal().message());
+        }
+    }
+
+    private Object tryNew(AdminCall call) {
+        AdminCall.Body body = call.body("name", "plugin", "topics", "settings", "sample", "limit");
+        return trial(defined(call, body), body);
+    }
+
+    private Object tryExisting(AdminCall call) {
+        ConnectorDefinition definition = existing(call.variable("name"));
+        judgeTopics(call, definition);
+        return trial(definition, call.optionalBody("sample", "limit"));
+    }
+
+    private Object trial(ConnectorDefinition definition, AdminCall.Body body) {
+        int limit = body.integer("limit", DEFAULT_TRIAL_RECORDS);
+        if (limit < 1 || limit > SinkTrial.MAX_RECORDS) {
+            throw AdminCall.invalid("'limit' must be from 1 to " + SinkTrial.MAX_RECORDS);
+        }
+        if (body.has("sample") && body.has("limit")) {
+            throw AdminCall.invalid("give either 'sample' or 'limit'");
+        }
+        return connectors.trial(definition, body.has("sample") ? sample(body) : null, limit);
+    }
+
+    private static SampleRecord sample(AdminCall.Body body) {
+        AdminCall.Body sample = body.object("sample", "topic", "key", "value", "headers", "retain");
+        List<Header> headers =
+                sample.objects("headers", "name", "value").stream()
+                        .map(it -> new Header(it.text("name"), it.text("value").getBytes(UTF_8)))
+                        .toList();
+        return new SampleRecord(
+                sample.optional("topic"),
+                sample.optional("key"),
+                sample.optional("value"),
+                headers,
+                sample.flag("retain"));
+    }
+
+    private Object update(AdminCall call) {
+        AdminCall.Body body = call.body("topics", "settings");
+        ConnectorDefinition changed =
+                connectors
+                        .update(
+                                call.variable("name"),
+                                body.has("topics") ? body.texts("topics") : null,
+                                body.map("settings"),
+                                next -> judgeTopics(call, next))
+                        .toCompletableFuture()
+                        .join();
+        return row(changed);
+    }
+
+    private @Nullable Object remove(AdminCall call) {
+        connectors.remove(call.variable("name")).toCompletableFuture().join();
+        return null;
+    }
+
+    private Object pause(AdminCall call, boolean paused) {
+        String name = call.variable("name");
+        connectors.pause(name, paused).toCompletableFuture().join();
+        if (paused) {
+            connectors.awaitPaused(name);
+        }
+        return row(name);
+    }
+
+    private Object restart(AdminCall call) {
+        String name = call.variable("name");
+        connectors.restart(name);
+        return row(name);
+    }
+
+    private Object restartTask(AdminCall call) {
+        String name = call.variable("name");
+        String task = call.variable("task");
+        if (!task.matches("[0-9]{1,6}")) {
+            throw AdminCall.invalid(
+                    "'" + task + "' is not a valid task index; tasks are numbered from 0");
+        }
+        connectors.restart(name, Integer.parseInt(task));
+        return row(name);
+    }
+
+    private Object positions(String name) {
+        return Map.of("positions", connectors.positions(name));
+    }
+
+    private Object move(AdminCall call) {
+        String name = call.variable("name");
+        connectors.moveTo(name, call.body("positions").map("positions"));
+        return positions(name);
+    }
+
+    private Object reset(AdminCall call) {
+        String name = call.variable("name");
+        connectors.reset(name);
+        return positions(name);
+    }
+
+    private Object replay(AdminCall call) {
+        String name = call.variable("name");
+        connectors.replay(name);
+        return row(name);
+    }
+
+    private Map<String, Object> row(String name) {
+        return row(existing(name));
+    }
+
+    private ConnectorDefinition existing(String name) {
+        for (ConnectorDefinition definition : connectors.all()) {
+            if (definition.name().equals(name)) {
+                return definition;
+            }
+        }
+        throw new RefusedException(Reason.UNKNOWN_RESOURCE, "there is no connector '" + name + "'");
+    }
+
+    private Map<String, Object> row(ConnectorDefinition definition) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", definition.name());
+        row.put("tenant", definition.tenant().name());
+        row.put("plugin", definition.plugin());
+        row.put("topics", definition.topics());
+        row.put("settings", connectors.shownSettings(definition));
+        row.put("paused", definition.paused());
+        ConnectorStatus status = connectors.status(definition.name());
+        row.put("status", status);
+        return row;
+    }
+}

@@ -1,0 +1,12 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Adds the connector runtime, its routes and its plugins to a node.
+ *
+ * <p>Imports {@code admin}, {@code connector}, {@code connector.settings}, {@code metadata}, {@code
+ * node}, {@code plugin}, {@code runtime}.
+ */
+@NullMarked
+package io.mortise.kernel.connector.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.remote.service;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.backup.BackupSummary;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.config.RemoteStorageConfig;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.node.RemoteService;
+import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.remote.StoreMonitor;
+import io.mortise.kernel.runtime.DiskFileLayer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Connects a node to its object store, and runs tiering on the active node. */
+public final class ObjectStoreService implements RemoteService {
+    private volatile @Nullable RemoteStorage storage;
+
+    @Override
+    public int order() {
+        return 20;
+    }
+
+    @Override
+    public Set<PluginKind> pluginKinds() {
+        return RemoteStorage.PLUGINS;
+    }
+
+    @Override
+    public void open(NodeCore node, LogHost logs) throws InterruptedException {
+        var opened =
+                new RemoteStorage(
+                        node.environment(),
+                        node.plugins(),
+                        node.files(),
+                        node.config().remoteStorage());
+        storage = opened;
+        node.closings().push(opened.open(logs));
+        StoreMonitor monitor = opened.monitor();
+        node.alarms()
+                .add(AlarmKind.REMOTE_UNAVAILABLE, () -> Stream.ofNullable(monitor.unavailable()));
+        node.alarms().add(AlarmKind.REMOTE_FENCED, () -> Stream.ofNullable(monitor.fenced()));
+        node.alarms().add(AlarmKind.REMOTE_AHEAD, () -> Stream.ofNullable(monitor.ahead()));
+        node.alarms().add(AlarmKind.REMOTE_BEHIND, () -> Stream.ofNullable(monitor.behind()));
+    }
+
+    @Override
+    public void activate(ActiveNode node) {
+        node.core()
+                .closings()
+                .push(new ActiveTier(node, requireNonNull(storage)).start(node.admin()));
+    }
+
+    @Override
+    public @Nullable String tieringObstacle() {
+        return requireNonNull(storage).obstacle();
+    }
+
+    @Override
+    public long seenEpoch() {
+        return requireNonNull(storage).monitor().seenEpoch();
+    }
+
+    @Override
+    public boolean isClaimedSinceStart(ClusterNode cluster) {
+        return requireNonNull(storage).isClaimedSinceStart(cluster);
+    }
+
+    @Override
+    public FetchedBackup fetchBackup(
+            RemoteStorageConfig config,
+            PluginEnvironment environment,
+            PluginHost plugins,
+            DiskFileLayer scratch,
+            @Nullable Consumer<BackupSummary> beforeTakeOver)
+            throws IOException, InterruptedException {
+        return RemoteRestore.fetch(config, environment, plugins, scratch, beforeTakeOver);
+    }
+}

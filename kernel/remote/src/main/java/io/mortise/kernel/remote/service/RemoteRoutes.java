@@ -1,0 +1,97 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.remote.service;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.remote.Rebuild;
+import io.mortise.kernel.remote.TierService;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * {@code /remote}: the state, the synchronization, the check and the repair of the object store.
+ */
+final class RemoteRoutes {
+    private RemoteRoutes() {}
+
+    /**
+     * Adds the routes.
+     *
+     * @param service null if the broker has no object store
+     */
+    static void add(
+            AdminRouter router,
+            BrokerTopics topics,
+            @Nullable TierService service,
+            Supplier<Object> status) {
+        router.route(
+                "GET",
+                "/remote",
+                Right.toBroker(Operation.DESCRIBE),
+                _ -> {
+                    require(service);
+                    return status.get();
+                });
+        router.route(
+                "POST",
+                "/remote/sync",
+                Right.toBroker(Operation.ALTER),
+                call -> {
+                    boolean takeOver = call.query("takeOver").flag("takeOver");
+                    long deleted = require(service).sync(takeOver).toCompletableFuture().join();
+                    String warning = require(service).newerObjects();
+                    return warning == null
+                            ? Map.of("deletedObjects", deleted)
+                            : Map.of("deletedObjects", deleted, "warning", warning);
+                });
+        router.route(
+                "POST",
+                "/remote/check",
+                Right.toBroker(Operation.ALTER),
+                _ -> require(service).check());
+        router.route(
+                "POST",
+                "/remote/rebuild",
+                Right.toBroker(Operation.ALTER),
+                call ->
+                        require(service)
+                                .rebuild(rebuildRequest(topics, call))
+                                .toCompletableFuture()
+                                .join());
+    }
+
+    private static Rebuild.Request rebuildRequest(BrokerTopics topics, AdminCall call) {
+        AdminCall.Body body = call.optionalBody("topic", "apply", "takeOver", "force");
+        String name = body.optional("topic");
+        Topic topic = name == null ? null : topics.find(call.tenant(), name);
+        if (name != null && topic == null) {
+            throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
+        }
+        return new Rebuild.Request(
+                topic == null ? null : topic.id(),
+                body.flag("apply"),
+                body.flag("takeOver"),
+                body.flag("force"));
+    }
+
+    private static TierService require(@Nullable TierService service) {
+        if (service == null) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    "this broker has no object store; add the section remoteStorage to"
+                            + " mortise.yaml");
+        }
+        return service;
+    }
+}

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * deletion is not listed here.
  *
  * <p>Count a new kind of state in {@code TenantContents}, or remove it there or in the plugin's
- * {@code TenantSettings}. Then cover it in {@code TenantsTest}, and list its class.
+ * {@code TenantSettings}. Then cover it in {@code TenantDeletionTest}, and list its class.
  */
 final class TenantStateTest {
     private static final Pattern STORES =

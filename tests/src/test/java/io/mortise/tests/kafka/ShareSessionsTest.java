@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.login.QuickPasswords;
@@ -301,9 +302,9 @@ class ShareSessionsTest {
                     .forEach(it -> it.setAcknowledgementBatches(List.of(all)));
             wire.send(request);
             // The acknowledgements show that the fetch has been authorized.
-            while (!clients.standing("waiting").contains("waiting-0 at 3 lag 0")) {
-                Thread.sleep(5);
-            }
+            Await.until(
+                    "the acknowledgements",
+                    () -> clients.standing("waiting").contains("waiting-0 at 3 lag 0"));
 
             deny("GROUP", "waiting");
             clients.produce("waiting", 3, 4);

@@ -7,21 +7,9 @@ import static io.mortise.tests.tenants.Account.asOwner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
-
-import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.GetResponse;
-import com.rabbitmq.client.ShutdownSignalException;
 
-import io.mortise.cli.Main;
-import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
-import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.rocketmq.WireClient;
 import io.mortise.tests.tenants.Account.Device;
 
@@ -29,39 +17,17 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Creating and deleting tenants, the names of their users, and who may enter them. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(180)
-class TenantsTest {
+/** Creating tenants, the names of their users, and who may enter them. */
+class TenantsTest extends TenantFixture {
     private static final String DUPLICATES =
             """
             users:
@@ -71,92 +37,18 @@ class TenantsTest {
               - {name: clash, password: clash-secret, signingSecret: clash-secret, tenant: west}
             """;
 
-    private final HttpClient http = HttpClient.newHttpClient();
-    private Path data;
-    private EmbeddedBroker broker;
-
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        data = folder;
-        broker =
-                EmbeddedBroker.builder(data)
-                        .plugins(
-                                "storage-segment",
-                                "auth-builtin",
-                                "admin-http",
-                                "protocol-mqtt",
-                                "protocol-kafka",
-                                "protocol-amqp",
-                                "protocol-rocketmq",
-                                "connector-copy")
-                        .config("security: {anonymous: true}\n" + QuickPasswords.CONFIG)
-                        .users(UsersFile.read("users.yaml", DUPLICATES))
-                        .start();
-    }
-
-    @AfterAll
-    void stop() {
-        http.shutdownNow();
-        broker.close();
-    }
-
-    private String command(int exitCode, String line) {
-        var printed = new StringWriter();
-        var out = new PrintWriter(printed, true);
-        assertThat(Main.run(out, out, (line + " --data=" + data).split(" ", -1)))
-                .as("%s", printed)
-                .isEqualTo(exitCode);
-        return printed.toString();
-    }
-
-    private String call(Account account, int status, String method, String path, String body)
-            throws Exception {
-        boolean rabbitMq = path.startsWith("/api/");
-        HttpResponse<String> response =
-                account.http(
-                        http,
-                        broker.port(rabbitMq ? "amqp-management" : "admin"),
-                        method,
-                        rabbitMq ? path : "/api/v1" + path,
-                        body);
-        assertThat(response.statusCode())
-                .as("%s %s: %s", method, path, response.body())
-                .isEqualTo(status);
-        return response.body();
+    @Override
+    String usersFile() {
+        return DUPLICATES;
     }
 
     @Test
-    void onlyAnEmptyTenantIsDeleted() throws Exception {
+    void aTenantIsListedOnceItIsCreatedOrHasUsers() {
         assertThat(command(0, "tenant create shop")).contains("is created");
         assertThat(command(0, "tenant create shop")).contains("exists already");
         assertThat(command(0, "tenant list"))
                 .containsPattern("shop +0 +0")
                 .containsPattern("east +0 +2");
-        Account ann = new Account("ann@shop", "shop").create(broker, "administrator");
-        ann.mqtt(broker, "pump").close();
-        try (Connection connection = ann.amqp(broker)) {
-            connection.createChannel().exchangeDeclare("events", "fanout", true);
-        }
-        command(0, "topic create orders --tenant shop");
-
-        assertThat(command(0, "tenant describe shop"))
-                .containsPattern("isolated +yes")
-                .containsPattern("users +1");
-        assertThat(call(ann, 200, "GET", "/tenants/shop", "")).contains("\"sessions\":1");
-        assertThat(command(1, "tenant delete shop"))
-                .contains("topics: 1", "users: 1", "rules: ", "sessions: 1", "exchanges: 1");
-        Account root = new Account("root1", "default").create(broker, "administrator");
-        assertThat(call(root, 400, "DELETE", "/api/vhosts/shop", ""))
-                .contains("mortise tenant delete");
-
-        call(ann, 200, "DELETE", "/topics/orders", "");
-        call(ann, 200, "DELETE", "/sessions/pump", "");
-        call(ann, 204, "DELETE", "/api/exchanges/shop/events", "");
-        command(0, "user role ann@shop none --tenant shop");
-        command(0, "user delete ann@shop --tenant shop");
-        assertThat(command(0, "tenant delete shop")).contains("is deleted");
-        assertThat(command(1, "tenant describe shop")).contains("there is no tenant 'shop'");
-        assertThat(command(1, "tenant delete shop")).contains("there is no tenant 'shop'");
     }
 
     @Test
@@ -264,283 +156,6 @@ class TenantsTest {
         assertThat(call(clash, 200, "GET", "/me", "")).contains("\"tenant\":\"east\"");
     }
 
-    /** Creates an isolated tenant, and returns its administrator. */
-    private Account tenant(String name) {
-        asOwner(broker, 200, "PUT /tenants/" + name, "");
-        return new Account("boss@" + name, name).create(broker, "administrator");
-    }
-
-    /** Starts a consumer on a new channel, and returns the reason for which the channel closes. */
-    private static CompletableFuture<ShutdownSignalException> consume(
-            Connection connection, String queue, boolean autoAck, Collection<String> received)
-            throws IOException {
-        Channel channel = connection.createChannel();
-        var closed = new CompletableFuture<ShutdownSignalException>();
-        channel.addShutdownListener(closed::complete);
-        channel.basicQos(100);
-        channel.basicConsume(
-                queue, autoAck, (_, it) -> received.add(new String(it.getBody(), UTF_8)), _ -> {});
-        return closed;
-    }
-
-    private static void publish(Channel channel, String exchange, String key, String text)
-            throws Exception {
-        channel.confirmSelect();
-        channel.basicPublish(exchange, key, null, text.getBytes(UTF_8));
-        channel.waitForConfirmsOrDie();
-    }
-
-    @Test
-    void aWithdrawnRightEndsAmqpConsumersAndLeavesTheirMessages() throws Exception {
-        Account boss = tenant("mill");
-        Account ann = new Account("ann@mill", "mill").create(broker, "none");
-        command(0, "acl add --tenant mill --user-group staff --resource all *");
-        command(0, "acl add --tenant mill --user ann@mill --resource queue kept");
-        command(0, "user groups ann@mill staff --tenant mill");
-        try (Connection owner = boss.amqp(broker);
-                Connection reader = ann.amqp(broker)) {
-            Channel channel = owner.createChannel();
-            for (String queue : List.of("busy", "idle", "kept")) {
-                channel.queueDeclare(queue, true, false, false, Map.of());
-            }
-            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
-            var received = new CopyOnWriteArrayList<String>();
-            var ended =
-                    List.of(
-                            consume(reader, "busy", true, received),
-                            consume(reader, "idle", false, received),
-                            consume(reader, "log", false, received));
-            var kept = consume(reader, "kept", true, received);
-            publish(channel, "", "idle", "unacknowledged");
-            Await.until("the first delivery", () -> !received.isEmpty());
-
-            asOwner(broker, 200, "PUT /users/ann@mill?tenant=mill", "{'groups': []}");
-            for (String queue : List.of("busy", "log", "kept")) {
-                publish(channel, "", queue, queue);
-            }
-
-            for (var closed : ended) {
-                assertThat(closed.get(60, SECONDS))
-                        .hasMessageContaining("reply-code=403")
-                        .hasMessageContaining("read access to queue");
-            }
-            Await.until("the delivery that is still allowed", () -> received.contains("kept"));
-            assertThat(received).containsExactly("unacknowledged", "kept");
-            assertThat(kept).isNotDone();
-            var others = new CopyOnWriteArrayList<String>();
-            var _ = consume(owner, "busy", true, others);
-            var _ = consume(owner, "idle", true, others);
-            Await.until("the messages that were left", () -> others.size() == 2);
-            assertThat(others).containsExactlyInAnyOrder("busy", "unacknowledged");
-        }
-    }
-
-    @Test
-    void anOpenAmqpConnectionLosesATenantThatItsUserMayNoLongerEnter() throws Exception {
-        tenant("yard");
-        Account guest = new Account("visitor", "default").create(broker, "administrator");
-        command(0, "acl add --tenant yard --user visitor --resource all *");
-        try (Connection connection = guest.amqp(broker, "yard")) {
-            Channel channel = connection.createChannel();
-            channel.queueDeclare("jobs", true, false, false, Map.of());
-            publish(channel, "", "jobs", "first");
-            var closed = consume(connection, "jobs", true, new CopyOnWriteArrayList<>());
-
-            command(0, "acl add --deny --user visitor --resource user --operation read @yard");
-
-            assertThatThrownBy(() -> publish(channel, "", "jobs", "second"))
-                    .hasMessageContaining("access to vhost 'yard' refused");
-            assertThat(closed.get(60, SECONDS)).hasMessageContaining("reply-code=403");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"pop, group", "pop, topic", "pull, group"})
-    void aWaitingRocketMqRequestGetsNothingAfterItsRightIsWithdrawn(String kind, String resource)
-            throws Exception {
-        String tenant = kind + "-" + resource;
-        Account boss = tenant(tenant);
-        Account ann = new Account("ann@" + tenant, tenant).create(broker, "operator");
-        command(0, "topic create jobs --partitions 1 --tenant " + tenant);
-        int code = kind.equals("pop") ? RequestCode.POP_MESSAGE : RequestCode.PULL_MESSAGE;
-        String fields =
-                "consumerGroup=jobs topic=jobs queueId=0 maxMsgNums=1 initMode=0"
-                        + " invisibleTime=600000 queueOffset=0 sysFlag=6 subscription=*"
-                        + " commitOffset=0 subVersion=0 pollTime=%1$d suspendTimeoutMillis=%1$d";
-        try (var reader = new WireClient(broker.port("rocketmq"));
-                var other = new WireClient(broker.port("rocketmq"))) {
-            assertThat(reader.call(ann.signed(code, fields.formatted(1), "")).getCode())
-                    .isIn(ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND);
-            RemotingCommand waiting = ann.signed(code, fields.formatted(30_000), "");
-            reader.send(waiting);
-            // Requests start in order, so this response shows that the first one was authorized.
-            reader.call(ann.signed(RequestCode.GET_BROKER_CLUSTER_INFO, "", ""));
-
-            command(
-                    0,
-                    "acl add --deny --tenant %s --user %s --resource %s jobs"
-                            .formatted(tenant, ann.name(), resource));
-            asOwner(
-                    broker,
-                    200,
-                    "POST /messages?tenant=" + tenant,
-                    "{'topic': 'jobs', 'value': 'x'}");
-
-            assertThat(reader.responseTo(waiting).getCode())
-                    .isIn(ResponseCode.NO_PERMISSION, ResponseCode.PULL_NOT_FOUND);
-            assertThat(other.call(boss.signed(code, fields.formatted(30_000), "")).getCode())
-                    .isEqualTo(ResponseCode.SUCCESS);
-        }
-    }
-
-    @Test
-    void aNewTenantInheritsNothingFromADeletedOneOfItsName() throws Exception {
-        Account root = new Account("root4", "default").create(broker, "administrator");
-        Account boss = tenant("farm");
-        String bridge = "$SYS/broker/connection/barn/state";
-        try (Device device = boss.mqtt(broker, "gate")) {
-            retain(device, "config/door", "old");
-            retain(device, "config/window", "old");
-            retain(device, bridge, "old");
-        }
-        try (Connection connection = boss.amqp(broker)) {
-            connection.createChannel().exchangeBind("amq.fanout", "amq.direct", "key");
-        }
-        String permission = "{'exchange': 'amq.direct', 'write': '', 'read': ''}";
-        call(root, 201, "PUT", "/api/topic-permissions/farm/root4", permission);
-        assertThat(rocketMq(boss, RequestCode.PUT_KV_CONFIG, "namespace=n key=k value=v"))
-                .isEqualTo(ResponseCode.SUCCESS);
-        Map<String, Object> transactional = boss.kafka(broker, "PLAIN");
-        transactional.put("transactional.id", "harvest");
-        try (var producer =
-                new KafkaProducer<>(
-                        transactional, new StringSerializer(), new StringSerializer())) {
-            producer.initTransactions();
-        }
-        call(boss, 200, "DELETE", "/sessions/gate", "");
-        call(boss, 200, "DELETE", "/topics/config", "");
-        command(0, "user role boss@farm none --tenant farm");
-        command(0, "user delete boss@farm --tenant farm");
-
-        command(0, "tenant delete farm");
-        tenant("farm");
-
-        try (Device device = boss.mqtt(broker, "gate")) {
-            retain(device, "config/door", "new");
-            device.subscribe("#").subscribe(bridge).publish("config/end", "end");
-            assertThat(device.receiveUntil("end")).containsExactly("new", "end");
-        }
-        assertThat(call(root, 200, "GET", "/api/bindings/farm", "")).isEqualTo("[]");
-        assertThat(call(root, 200, "GET", "/api/topic-permissions", "")).doesNotContain("farm");
-        assertThat(rocketMq(boss, RequestCode.GET_KV_CONFIG, "namespace=n key=k"))
-                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
-        try (Admin admin = Admin.create(boss.kafka(broker, "PLAIN"))) {
-            assertThat(admin.listTransactions().all().get()).isEmpty();
-        }
-    }
-
-    private static void retain(Device device, String topic, String text) {
-        device.client()
-                .publishWith()
-                .topic(topic)
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .retain(true)
-                .payload(text.getBytes(UTF_8))
-                .send();
-    }
-
-    private int rocketMq(Account account, int code, String fields) throws Exception {
-        try (var wire = new WireClient(broker.port("rocketmq"))) {
-            return wire.call(account.signed(code, fields, "")).getCode();
-        }
-    }
-
-    /** Gets the messages of a queue until none is left for the channel's user. */
-    private static List<String> drain(Channel channel, String queue) throws IOException {
-        List<String> texts = new ArrayList<>();
-        for (GetResponse it; (it = channel.basicGet(queue, true)) != null; ) {
-            texts.add(new String(it.getBody(), UTF_8));
-        }
-        return texts;
-    }
-
-    @Test
-    void aDeniedTopicIsNotReadThroughAQueue() throws Exception {
-        Account boss = tenant("bank");
-        Account bob = new Account("bob@bank", "bank").create(broker, "none");
-        command(0, "acl add --tenant bank --user bob@bank --resource queue *");
-        command(0, "acl add --tenant bank --user bob@bank --resource exchange *");
-        try (Connection owner = boss.amqp(broker);
-                Connection reader = bob.amqp(broker);
-                Device device = boss.mqtt(broker, "clerk")) {
-            Channel channel = reader.createChannel();
-            for (String queue : List.of("direct", "copies", "dead")) {
-                channel.queueDeclare(queue, true, false, false, Map.of());
-            }
-            Map<String, Object> expiring =
-                    Map.of(
-                            "x-message-ttl", 0,
-                            "x-dead-letter-exchange", "",
-                            "x-dead-letter-routing-key", "dead");
-            channel.queueDeclare("expiring", true, false, false, expiring);
-            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
-            channel.queueBind("direct", "amq.topic", "payroll.#");
-            channel.queueBind("expiring", "amq.topic", "payroll.#");
-            channel.queueBind("copies", "amq.topic", "#");
-            channel.queueBind("log", "amq.topic", "#");
-
-            command(
-                    0,
-                    "acl add --deny --tenant bank --user bob@bank --operation read payroll/may/#");
-            Channel others = owner.createChannel();
-            device.publish("payroll/may", "secret of MQTT");
-            publish(others, "amq.topic", "payroll.may", "secret of AMQP");
-            publish(others, "amq.topic", "payroll.dates", "open");
-
-            assertThat(call(bob, 200, "GET", "/queues/copies/messages", ""))
-                    .contains("open")
-                    .doesNotContain("secret");
-            assertThat(drain(channel, "direct")).containsExactly("open");
-            assertThat(drain(channel, "copies")).containsExactly("open");
-            var letters = new CopyOnWriteArrayList<String>();
-            var _ = consume(reader, "dead", true, letters);
-            var streamed = new CopyOnWriteArrayList<String>();
-            channel.basicQos(10);
-            channel.basicConsume(
-                    "log",
-                    false,
-                    Map.of("x-stream-offset", "first"),
-                    (_, it) -> streamed.add(new String(it.getBody(), UTF_8)),
-                    _ -> {});
-            Await.until(
-                    "the last message",
-                    () -> letters.contains("open") && streamed.contains("open"));
-            assertThat(letters).containsExactly("open");
-            assertThat(streamed).containsExactly("open");
-            assertThat(drain(others, "direct")).containsExactly("secret of MQTT", "secret of AMQP");
-            assertThatThrownBy(() -> channel.queueBind("direct", "amq.topic", "payroll.may.*"))
-                    .cause()
-                    .hasMessageContaining("reply-code=403");
-        }
-    }
-
-    @Test
-    void aTopicPermissionRestrictsBindingsButNotDeliveries() throws Exception {
-        Account root = new Account("root5", "default").create(broker, "administrator");
-        call(root, 201, "PUT", "/api/vhosts/post", "");
-        try (Connection connection = root.amqp(broker, "post")) {
-            Channel channel = connection.createChannel();
-            channel.queueDeclare("letters", true, false, false, Map.of());
-            channel.queueBind("letters", "amq.topic", "mail.#");
-            String permission = "{'exchange': 'amq.topic', 'write': '.*', 'read': '^news'}";
-            call(root, 201, "PUT", "/api/topic-permissions/post/root5", permission);
-
-            publish(channel, "amq.topic", "mail.in", "letter");
-
-            assertThat(drain(channel, "letters")).containsExactly("letter");
-        }
-    }
-
     @Test
     void rabbitMqsAdministratorChangesOnlyTheIsolatedTenantsThatItMayEnter() throws Exception {
         tenant("dock");
@@ -613,92 +228,6 @@ class TenantsTest {
     }
 
     @Test
-    void aNewPasswordNeverHasTheRightsThatItsRequestWithdraws() throws Exception {
-        tenant("vault");
-        command(0, "topic create keys --tenant vault");
-        command(0, "acl add --deny --tenant vault --user-group guests keys");
-        String put = "PUT /users/eve@vault?tenant=vault";
-        asOwner(broker, 200, put, "{'password': 'earlier', 'role': 'reader'}");
-        var changed = new CompletableFuture<Void>();
-        var checked = new CompletableFuture<Void>();
-        CompletableFuture<Void> request;
-
-        // The listener holds the metadata thread at the change of the password.
-        try (var _ =
-                broker.broker()
-                        .security()
-                        .onRevoked(
-                                _ -> {
-                                    changed.complete(null);
-                                    checked.join();
-                                })) {
-            String body = "{'password': 'eve@vault-secret', 'groups': ['guests']}";
-            request = CompletableFuture.runAsync(() -> asOwner(broker, 200, put, body));
-            changed.get(60, SECONDS);
-
-            call(new Account("eve@vault", "vault"), 403, "GET", "/topics/keys", "");
-        } finally {
-            checked.complete(null);
-        }
-        request.get(60, SECONDS);
-    }
-
-    @Test
-    void aWithdrawnRightDoesNotDeleteAnAutoDeleteQueue() throws Exception {
-        Account boss = tenant("pier");
-        Account ann = new Account("ann@pier", "pier").create(broker, "operator");
-        List<String> queues = List.of("denied", "same-channel");
-        try (Connection owner = boss.amqp(broker);
-                Connection reader = ann.amqp(broker)) {
-            Channel channel = owner.createChannel();
-            Channel revoked = reader.createChannel();
-            for (String queue : queues) {
-                channel.queueDeclare(queue, true, false, true, Map.of());
-                revoked.basicConsume(queue, false, (_, _) -> {}, _ -> {});
-                publish(channel, "", queue, queue);
-            }
-
-            command(0, "acl add --deny --tenant pier --user ann@pier --resource queue denied");
-            Await.until("the end of the channel", () -> !revoked.isOpen());
-
-            for (String queue : queues) {
-                var received = new CompletableFuture<String>();
-                String tag =
-                        channel.basicConsume(
-                                queue,
-                                true,
-                                (_, it) -> received.complete(new String(it.getBody(), UTF_8)),
-                                _ -> received.complete("the queue is deleted"));
-                assertThat(received.get(60, SECONDS)).isEqualTo(queue);
-                channel.basicCancel(tag);
-                assertThatThrownBy(() -> owner.createChannel().queueDeclarePassive(queue))
-                        .cause()
-                        .hasMessageContaining("reply-code=404");
-            }
-        }
-    }
-
-    @Test
-    void aDeletedVirtualHostLeavesNoRetainedMessages() throws Exception {
-        Account root = new Account("root6", "default").create(broker, "administrator");
-        call(root, 201, "PUT", "/api/vhosts/barn", "");
-        Account ann = new Account("ann@barn", "barn").create(broker, "operator");
-        try (Device device = ann.mqtt(broker, "gate")) {
-            retain(device, "config/door", "old");
-        }
-
-        call(root, 204, "DELETE", "/api/vhosts/barn", "");
-        call(root, 201, "PUT", "/api/vhosts/barn", "");
-
-        Account bob = new Account("bob@barn", "barn").create(broker, "operator");
-        try (Device device = bob.mqtt(broker, "lamp")) {
-            retain(device, "config/window", "new");
-            device.subscribe("#").publish("config/end", "end");
-            assertThat(device.receiveUntil("end")).containsExactly("new", "end");
-        }
-    }
-
-    @Test
     void anOperatorChangesOnlyTheConnectorsOfTenantsThatItMayEnter() throws Exception {
         tenant("mine");
         Account operator = new Account("otto", "default").create(broker, "operator");
@@ -722,21 +251,5 @@ class TenantsTest {
 
         command(0, "acl add --user otto --resource user --operation read @mine");
         call(operator, 200, "DELETE", belt, "");
-    }
-
-    @Test
-    void isolatingATenantAppliesToOpenAmqpConnections() throws Exception {
-        Account guest = new Account("lodger", "default").create(broker, "none");
-        command(0, "acl add --user lodger --resource all *");
-        call(guest, 201, "PUT", "/api/vhosts/inn", "");
-        try (Connection connection = guest.amqp(broker, "inn")) {
-            Channel channel = connection.createChannel();
-            publish(channel, "", "rooms", "first");
-
-            command(0, "tenant create inn");
-
-            assertThatThrownBy(() -> publish(channel, "", "rooms", "second"))
-                    .hasMessageContaining("access to vhost 'inn' refused");
-        }
     }
 }

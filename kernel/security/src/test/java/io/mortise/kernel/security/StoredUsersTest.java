@@ -6,20 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.config.UsersFile;
-import io.mortise.kernel.metadata.LocalMetadataLog;
-import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.StoredCredential;
-import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -43,29 +36,20 @@ final class StoredUsersTest extends SecurityFixture {
                         users: [{name: ann, password: a}]
                         rules: [{principal: 'User:ann', pattern: t, operation: read}]
                         """);
-        VirtualThreadScheduler real = new VirtualThreadScheduler("import-test");
-        try (Metadata own =
-                Metadata.open(
-                        new LocalMetadataLog(new VolatileFileLayer(3), "metadata", 1 << 20),
-                        real,
-                        new Random(1))) {
-            MetadataUsers ownUsers = new MetadataUsers(own);
-            BrokerSecurity empty =
-                    new BrokerSecurity(
-                            own, real, clock, new Random(1), metrics.kernel(), true, Runnable::run);
-            UsersImport imports = new UsersImport(own, empty);
-            assertThatThrownBy(() -> imports.add(file))
+        try (var broker = new ImportFixture()) {
+            var ownUsers = new MetadataUsers(broker.metadata);
+            assertThatThrownBy(() -> broker.imports.add(file))
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("auth-builtin");
-            empty.register("plain", new Plain());
-            assertThat(imports.add(file)).hasSize(1);
-            assertThat(imports.add(file)).isEmpty();
-            assertThat(empty.allowed(ANN, "h", Operation.READ, ResourceType.TOPIC, "t")).isTrue();
-            assertThat(own.image().rules().size()).isEqualTo(1);
+            broker.security.register("plain", new Plain());
+            assertThat(broker.imports.add(file)).hasSize(1);
+            assertThat(broker.imports.add(file)).isEmpty();
+            assertThat(broker.annMayRead("t")).isTrue();
+            assertThat(broker.metadata.image().rules().size()).isEqualTo(1);
 
-            imports.add(
+            broker.imports.add(
                     UsersFile.read("users.yaml", "users: [{name: ann, signingSecret: 012345}]"));
-            imports.add(
+            broker.imports.add(
                     UsersFile.read(
                             "users.yaml",
                             "users: [{name: ann, signingSecret: later}, {name: bob, signingSecret:"
@@ -74,9 +58,7 @@ final class StoredUsersTest extends SecurityFixture {
                     .map(it -> StoredCredential.parse(it.credential()))
                     .extracting(it -> it.hash().isEmpty() + " " + it.signingSecret())
                     .containsExactly("false 012345", "true only");
-            empty.close();
         }
-        real.close();
     }
 
     @Test
@@ -90,32 +72,18 @@ final class StoredUsersTest extends SecurityFixture {
 users: [{name: ann, credential: x, groups: [guests]}]
 rules: [{effect: deny, principal: 'Group:guests', pattern: t}]
 """);
-        var log = new LocalMetadataLog(new VolatileFileLayer(3), "metadata", 1 << 20);
-        try (var real = new VirtualThreadScheduler("import-test");
-                Metadata own = Metadata.open(log, real, new Random(1));
-                var checked =
-                        new BrokerSecurity(
-                                own,
-                                real,
-                                clock,
-                                new Random(1),
-                                metrics.kernel(),
-                                true,
-                                Runnable::run)) {
-            var imports = new UsersImport(own, checked);
-            imports.add(everyone);
+        try (var broker = new ImportFixture()) {
+            broker.imports.add(everyone);
             List<Boolean> mayRead = new CopyOnWriteArrayList<>();
-            own.onChange(
+            broker.metadata.onChange(
                     (_, after, _) -> {
                         if (!after.users().isEmpty()) {
-                            mayRead.add(
-                                    checked.allowed(
-                                            ANN, "h", Operation.READ, ResourceType.TOPIC, "t"));
+                            mayRead.add(broker.annMayRead("t"));
                         }
                     });
 
-            imports.add(guest);
-            imports.replaceAll(
+            broker.imports.add(guest);
+            broker.imports.replaceAll(
                     UsersFile.read(
                             "users.yaml", "users: [{name: ann, credential: y, groups: [guests]}]"),
                     null);

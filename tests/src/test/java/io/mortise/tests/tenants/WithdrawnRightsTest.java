@@ -1,0 +1,217 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.tenants;
+
+import static io.mortise.tests.tenants.Account.asOwner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.rocketmq.WireClient;
+
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** What happens to open connections and their messages when a user loses a right. */
+class WithdrawnRightsTest extends TenantFixture {
+    @Test
+    void aWithdrawnRightEndsAmqpConsumersAndLeavesTheirMessages() throws Exception {
+        Account boss = tenant("mill");
+        Account ann = new Account("ann@mill", "mill").create(broker, "none");
+        command(0, "acl add --tenant mill --user-group staff --resource all *");
+        command(0, "acl add --tenant mill --user ann@mill --resource queue kept");
+        command(0, "user groups ann@mill staff --tenant mill");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = ann.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            for (String queue : List.of("busy", "idle", "kept")) {
+                channel.queueDeclare(queue, true, false, false, Map.of());
+            }
+            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+            var received = new CopyOnWriteArrayList<String>();
+            var ended =
+                    List.of(
+                            consume(reader, "busy", true, received),
+                            consume(reader, "idle", false, received),
+                            consume(reader, "log", false, received));
+            var kept = consume(reader, "kept", true, received);
+            publish(channel, "", "idle", "unacknowledged");
+            Await.until("the first delivery", () -> !received.isEmpty());
+
+            asOwner(broker, 200, "PUT /users/ann@mill?tenant=mill", "{'groups': []}");
+            for (String queue : List.of("busy", "log", "kept")) {
+                publish(channel, "", queue, queue);
+            }
+
+            for (var closed : ended) {
+                assertThat(closed.get(60, SECONDS))
+                        .hasMessageContaining("reply-code=403")
+                        .hasMessageContaining("read access to queue");
+            }
+            Await.until("the delivery that is still allowed", () -> received.contains("kept"));
+            assertThat(received).containsExactly("unacknowledged", "kept");
+            assertThat(kept).isNotDone();
+            var others = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "busy", true, others);
+            var _ = consume(owner, "idle", true, others);
+            Await.until("the messages that were left", () -> others.size() == 2);
+            assertThat(others).containsExactlyInAnyOrder("busy", "unacknowledged");
+        }
+    }
+
+    @Test
+    void anOpenAmqpConnectionLosesATenantThatItsUserMayNoLongerEnter() throws Exception {
+        tenant("yard");
+        Account guest = new Account("visitor", "default").create(broker, "administrator");
+        command(0, "acl add --tenant yard --user visitor --resource all *");
+        try (Connection connection = guest.amqp(broker, "yard")) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("jobs", true, false, false, Map.of());
+            publish(channel, "", "jobs", "first");
+            var closed = consume(connection, "jobs", true, new CopyOnWriteArrayList<>());
+
+            command(0, "acl add --deny --user visitor --resource user --operation read @yard");
+
+            assertThatThrownBy(() -> publish(channel, "", "jobs", "second"))
+                    .hasMessageContaining("access to vhost 'yard' refused");
+            assertThat(closed.get(60, SECONDS)).hasMessageContaining("reply-code=403");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pop, group", "pop, topic", "pull, group"})
+    void aWaitingRocketMqRequestGetsNothingAfterItsRightIsWithdrawn(String kind, String resource)
+            throws Exception {
+        String tenant = kind + "-" + resource;
+        Account boss = tenant(tenant);
+        Account ann = new Account("ann@" + tenant, tenant).create(broker, "operator");
+        command(0, "topic create jobs --partitions 1 --tenant " + tenant);
+        int code = kind.equals("pop") ? RequestCode.POP_MESSAGE : RequestCode.PULL_MESSAGE;
+        String fields =
+                "consumerGroup=jobs topic=jobs queueId=0 maxMsgNums=1 initMode=0"
+                        + " invisibleTime=600000 queueOffset=0 sysFlag=6 subscription=*"
+                        + " commitOffset=0 subVersion=0 pollTime=%1$d suspendTimeoutMillis=%1$d";
+        try (var reader = new WireClient(broker.port("rocketmq"));
+                var other = new WireClient(broker.port("rocketmq"))) {
+            assertThat(reader.call(ann.signed(code, fields.formatted(1), "")).getCode())
+                    .isIn(ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND);
+            RemotingCommand waiting = ann.signed(code, fields.formatted(30_000), "");
+            reader.send(waiting);
+            // Requests start in order, so this response shows that the first one was authorized.
+            reader.call(ann.signed(RequestCode.GET_BROKER_CLUSTER_INFO, "", ""));
+
+            command(
+                    0,
+                    "acl add --deny --tenant %s --user %s --resource %s jobs"
+                            .formatted(tenant, ann.name(), resource));
+            asOwner(
+                    broker,
+                    200,
+                    "POST /messages?tenant=" + tenant,
+                    "{'topic': 'jobs', 'value': 'x'}");
+
+            assertThat(reader.responseTo(waiting).getCode())
+                    .isIn(ResponseCode.NO_PERMISSION, ResponseCode.PULL_NOT_FOUND);
+            assertThat(other.call(boss.signed(code, fields.formatted(30_000), "")).getCode())
+                    .isEqualTo(ResponseCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void aNewPasswordNeverHasTheRightsThatItsRequestWithdraws() throws Exception {
+        tenant("vault");
+        command(0, "topic create keys --tenant vault");
+        command(0, "acl add --deny --tenant vault --user-group guests keys");
+        String put = "PUT /users/eve@vault?tenant=vault";
+        asOwner(broker, 200, put, "{'password': 'earlier', 'role': 'reader'}");
+        var changed = new CompletableFuture<Void>();
+        var checked = new CompletableFuture<Void>();
+        CompletableFuture<Void> request;
+
+        // The listener holds the metadata thread at the change of the password.
+        try (var _ =
+                broker.broker()
+                        .security()
+                        .onRevoked(
+                                _ -> {
+                                    changed.complete(null);
+                                    checked.join();
+                                })) {
+            String body = "{'password': 'eve@vault-secret', 'groups': ['guests']}";
+            request = CompletableFuture.runAsync(() -> asOwner(broker, 200, put, body));
+            changed.get(60, SECONDS);
+
+            call(new Account("eve@vault", "vault"), 403, "GET", "/topics/keys", "");
+        } finally {
+            checked.complete(null);
+        }
+        request.get(60, SECONDS);
+    }
+
+    @Test
+    void aWithdrawnRightDoesNotDeleteAnAutoDeleteQueue() throws Exception {
+        Account boss = tenant("pier");
+        Account ann = new Account("ann@pier", "pier").create(broker, "operator");
+        List<String> queues = List.of("denied", "same-channel");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = ann.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            Channel revoked = reader.createChannel();
+            for (String queue : queues) {
+                channel.queueDeclare(queue, true, false, true, Map.of());
+                revoked.basicConsume(queue, false, (_, _) -> {}, _ -> {});
+                publish(channel, "", queue, queue);
+            }
+
+            command(0, "acl add --deny --tenant pier --user ann@pier --resource queue denied");
+            Await.until("the end of the channel", () -> !revoked.isOpen());
+
+            for (String queue : queues) {
+                var received = new CompletableFuture<String>();
+                String tag =
+                        channel.basicConsume(
+                                queue,
+                                true,
+                                (_, it) -> received.complete(new String(it.getBody(), UTF_8)),
+                                _ -> received.complete("the queue is deleted"));
+                assertThat(received.get(60, SECONDS)).isEqualTo(queue);
+                channel.basicCancel(tag);
+                assertThatThrownBy(() -> owner.createChannel().queueDeclarePassive(queue))
+                        .cause()
+                        .hasMessageContaining("reply-code=404");
+            }
+        }
+    }
+
+    @Test
+    void isolatingATenantAppliesToOpenAmqpConnections() throws Exception {
+        Account guest = new Account("lodger", "default").create(broker, "none");
+        command(0, "acl add --user lodger --resource all *");
+        call(guest, 201, "PUT", "/api/vhosts/inn", "");
+        try (Connection connection = guest.amqp(broker, "inn")) {
+            Channel channel = connection.createChannel();
+            publish(channel, "", "rooms", "first");
+
+            command(0, "tenant create inn");
+
+            assertThatThrownBy(() -> publish(channel, "", "rooms", "second"))
+                    .hasMessageContaining("access to vhost 'inn' refused");
+        }
+    }
+}

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.tenants;
 
+import static io.mortise.tests.tenants.Account.asOwner;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,9 +16,14 @@ import com.rabbitmq.client.GetResponse;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.tenants.Account.Device;
 
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,5 +115,90 @@ class DeniedTopicsTest extends TenantFixture {
 
             assertThat(drain(channel, "letters")).containsExactly("letter");
         }
+    }
+
+    /** Publishes to payroll.may, and returns the topics that have a copy or a dead letter of it. */
+    private List<String> copySecret(Account boss) throws Exception {
+        try (Connection connection = boss.amqp(broker)) {
+            Channel channel = connection.createChannel();
+            channel.exchangeDeclare("lost", "fanout", true);
+            channel.queueDeclare("dead", true, false, false, Map.of());
+            channel.queueBind("dead", "lost", "");
+            channel.queueDeclare(
+                    "expiring",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "lost"));
+            channel.queueDeclare("copies", true, false, false, Map.of());
+            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+            for (String queue : List.of("expiring", "copies", "log")) {
+                channel.queueBind(queue, "amq.topic", "#");
+            }
+            publish(channel, "amq.topic", "payroll.may", "secret");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(connection, "dead", false, letters);
+            Await.until("the dead letter", () -> !letters.isEmpty());
+        }
+        return List.of("amq.default", "amq.queue.log", "amq.exchange.lost");
+    }
+
+    private String fetchFirst(Account account, String topic) {
+        Map<String, Object> settings = account.kafka(broker, "PLAIN");
+        settings.put("auto.offset.reset", "earliest");
+        settings.put("fetch.max.wait.ms", 10);
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(
+                    consumer.partitionsFor(topic).stream()
+                            .map(it -> new TopicPartition(topic, it.partition()))
+                            .toList());
+            return consumer.poll(Duration.ofSeconds(60)).iterator().next().value();
+        }
+    }
+
+    @Test
+    void theCopiesOfADeniedTopicNeedARuleThatNamesTheirTopic() throws Exception {
+        List<String> topics = copySecret(tenant("mint"));
+        Account bob = new Account("bob@mint", "mint").create(broker, "reader");
+        command(0, "acl add --deny --tenant mint --user bob@mint --operation read payroll");
+
+        for (String topic : topics) {
+            assertThatThrownBy(() -> fetchFirst(bob, topic))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            call(bob, 403, "GET", "/messages?topic=" + topic, "");
+        }
+        assertThat(
+                        asOwner(
+                                        broker,
+                                        200,
+                                        "GET /rules/check?tenant=mint&user=bob@mint&operation=read&name=amq.default",
+                                        "")
+                                .toString())
+                .contains("copies of a denied topic");
+
+        command(0, "acl add --tenant mint --user bob@mint --operation read amq.queue.log");
+        assertThat(fetchFirst(bob, "amq.queue.log")).isEqualTo("secret");
+        call(bob, 403, "GET", "/messages?topic=amq.default", "");
+    }
+
+    @Test
+    void theCopiesOfADeniedAddressAreHiddenWhereTheOriginalIs() throws Exception {
+        Account boss = tenant("fund");
+        Account bob = new Account("bob@fund", "fund").create(broker, "operator");
+        command(0, "acl add --deny --tenant fund --user bob@fund --operation read payroll/may");
+        try (Device device = bob.mqtt(broker, "clerk").subscribe("#")) {
+            for (String topic : copySecret(boss)) {
+                assertThat(call(boss, 200, "GET", "/messages?topic=" + topic, ""))
+                        .contains("secret");
+                assertThat(call(bob, 200, "GET", "/messages?topic=" + topic, ""))
+                        .doesNotContain("secret");
+            }
+            device.publish("payroll/end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("end");
+        }
+        assertThat(fetchFirst(bob, "amq.queue.log"))
+                .as("Kafka knows only whole topics")
+                .isEqualTo("secret");
     }
 }

@@ -153,6 +153,14 @@ public final class CallerRights {
         }
     }
 
+    /** Returns true if the caller may read a message, whose address may be just a topic's name. */
+    boolean allowMessage(TenantId tenant, String address) {
+        Principal principal = in(tenant);
+        return principal != null
+                && allow(principal, Operation.READ, ResourceType.TOPIC, address)
+                && !security.withholdsCopies(principal, caller.host(), address);
+    }
+
     /** Returns a test for the addresses that a rule explicitly denies a principal to read. */
     Predicate<String> readDenials(Principal principal) {
         return Objects.requireNonNullElse(

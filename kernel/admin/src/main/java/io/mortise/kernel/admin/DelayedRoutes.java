@@ -118,7 +118,7 @@ public final class DelayedRoutes {
         row.put("partition", delayed.partition());
         row.put("due", delayed.dueMillis());
         Held content = delayed.content();
-        if (content != null && call.allows(Operation.READ, ResourceType.TOPIC, address(content))) {
+        if (content != null && call.rights().allowMessage(call.tenant(), address(content))) {
             byte[] value = content.message().value();
             JsonBytes.put(row, "key", content.message().key());
             JsonBytes.put(row, "value", JsonBytes.cut(value, valueBytes));

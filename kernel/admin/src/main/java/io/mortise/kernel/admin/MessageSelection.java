@@ -39,8 +39,7 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
                 named.topic,
                 match ->
                         named.wanted.test(match)
-                                && call.allows(
-                                        Operation.READ, ResourceType.TOPIC, match.address()));
+                                && call.rights().allowMessage(call.tenant(), match.address()));
     }
 
     /**

@@ -44,7 +44,18 @@ record RuleCheck(AccessRules rules, BrokerSecurity security) implements AdminHan
         }
         var principal = new Principal(call.tenant(), user, anonymous);
         boolean allowed = security.allowed(principal, host, operation, type, name);
-        return explained(allowed, rules.matching(principal, host, operation, type, name));
+        List<AccessRule> matching = rules.matching(principal, host, operation, type, name);
+        if (!allowed
+                && operation == Operation.READ
+                && type == ResourceType.TOPIC
+                && matching.stream().noneMatch(it -> it.effect() == Effect.DENY)
+                && security.withholdsCopies(principal, host, name)) {
+            return answer(
+                    false,
+                    "it may hold copies of a denied topic, and no rule allows it by name",
+                    List.of());
+        }
+        return explained(allowed, matching);
     }
 
     private Object explained(boolean allowed, List<AccessRule> matching) {

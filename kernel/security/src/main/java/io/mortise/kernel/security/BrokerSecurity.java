@@ -305,6 +305,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      */
     public boolean allowedOnTopics(
             Principal principal, String host, Operation operation, String prefix) {
+        if (operation == Operation.READ
+                && CopyRules.PREFIX.startsWith(prefix)
+                && !allowed(principal, host, operation, ResourceType.TOPIC, CopyRules.PREFIX)) {
+            return false;
+        }
         MetadataImage image = metadata.image();
         return principal.isBroker()
                 || TopicPrefixRules.allow(
@@ -327,6 +332,15 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         return principal.isBroker()
                 ? null
                 : grants.rules.denials(principal, grants.groups, host, operation, type, counted);
+    }
+
+    /** Returns true if the messages at an address may be copies of those that a user is denied. */
+    public boolean withholdsCopies(Principal user, String host, String address) {
+        if (user.isBroker() || !address.startsWith(CopyRules.PREFIX)) {
+            return false;
+        }
+        Grants grants = grants(user);
+        return grants.rules.withholdsCopies(user, grants.groups, host, null, address, false);
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -34,11 +35,16 @@ final class RuleBook {
     /**
      * The rules of one user or group. Both arrays are indexed by the ordinal of the resource type.
      */
-    private record Page(RuleMatcher[] deny, RuleMatcher[] allow, List<AccessRule> rules) {
+    private record Page(
+            RuleMatcher[] deny, RuleMatcher[] allow, CopyRules copies, List<AccessRule> rules) {
         static final Page EMPTY = of(List.of());
 
         static Page of(List<AccessRule> rules) {
-            return new Page(byType(rules, Effect.DENY), byType(rules, Effect.ALLOW), rules);
+            return new Page(
+                    byType(rules, Effect.DENY),
+                    byType(rules, Effect.ALLOW),
+                    CopyRules.of(rules.stream().filter(RuleBook::isAboutReading).toList()),
+                    rules);
         }
 
         RuleMatcher matcher(Effect effect, ResourceType type) {
@@ -73,6 +79,28 @@ final class RuleBook {
             for (int i = 0; !found && i < memberOf.size(); i++) {
                 RuleMatcher group = ofGroup(memberOf.get(i)).matcher(effect, type);
                 found = group.matches(operation, user, host, client, name);
+            }
+            return found;
+        }
+
+        /** Like {@link #matches}, for reading one of AMQP's topics. */
+        boolean matchesCopies(
+                Function<CopyRules, RuleMatcher> kind,
+                Principal user,
+                List<String> memberOf,
+                String host,
+                @Nullable Client client,
+                String name) {
+            int read = Operations.bit(Operation.READ);
+            RuleMatcher own = kind.apply(ofUser(user.name()).copies);
+            RuleMatcher everyone = kind.apply(ofUser(RulePrincipals.EVERYONE).copies);
+            boolean found =
+                    own.matches(read, user, host, client, name)
+                            || everyone.matches(read, user, host, client, name);
+            for (int i = 0; !found && i < memberOf.size(); i++) {
+                found =
+                        kind.apply(ofGroup(memberOf.get(i)).copies)
+                                .matches(read, user, host, client, name);
             }
             return found;
         }
@@ -126,15 +154,18 @@ final class RuleBook {
 
     /**
      * Returns the rules that allow or deny a principal to read topics, {@linkplain
-     * UserPlaceholder#resolve resolved} for its name.
+     * UserPlaceholder#resolve resolved} for its name, with the denials that follow by the {@link
+     * CopyRules}.
      */
     List<AccessRule> readRules(Principal principal, List<String> groups) {
-        return pagesOf(principal, groups)
-                .flatMap(page -> page.rules.stream())
-                .filter(RuleBook::isAboutReading)
-                .map(rule -> UserPlaceholder.resolve(rule, principal))
-                .filter(Objects::nonNull)
-                .toList();
+        List<AccessRule> stored =
+                pagesOf(principal, groups)
+                        .flatMap(page -> page.rules.stream())
+                        .filter(RuleBook::isAboutReading)
+                        .map(rule -> UserPlaceholder.resolve(rule, principal))
+                        .filter(Objects::nonNull)
+                        .toList();
+        return Stream.concat(stored.stream(), CopyRules.denials(stored.stream())).toList();
     }
 
     /** Implements {@link io.mortise.spi.security.Security#denials}. */
@@ -215,8 +246,32 @@ final class RuleBook {
         if (tenant == null) {
             return false;
         }
+        if (operation == Operation.READ
+                && type == ResourceType.TOPIC
+                && name.startsWith(CopyRules.PREFIX)) {
+            boolean wholeTopic = client == null && name.indexOf('/') < 0;
+            if (withholdsCopies(principal, groups, host, client, name, wholeTopic)) {
+                return false;
+            }
+        }
         int bit = Operations.bit(operation);
         return !tenant.matches(Effect.DENY, principal, groups, host, client, bit, type, name)
                 && tenant.matches(Effect.ALLOW, principal, groups, host, client, bit, type, name);
+    }
+
+    /** Returns true if the {@link CopyRules} deny reading a topic or an address. */
+    boolean withholdsCopies(
+            Principal user,
+            List<String> groups,
+            String host,
+            @Nullable Client client,
+            String name,
+            boolean wholeTopic) {
+        Pages tenant = pages.get(user.tenant());
+        Function<CopyRules, RuleMatcher> denials =
+                wholeTopic ? CopyRules::ofTopics : CopyRules::ofAddresses;
+        return tenant != null
+                && tenant.matchesCopies(denials, user, groups, host, client, name)
+                && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, client, name);
     }
 }

@@ -162,7 +162,9 @@ class GroupsTest extends SecurityFixture {
         assertThat(may(new Principal(TenantId.DEFAULT, "staff", false), READ, "orders")).isFalse();
         assertThat(may(new Principal(new TenantId("acme"), "bob", false), READ, "orders"))
                 .isFalse();
-        assertThat(security.readRules(BOB)).hasSize(2);
+        assertThat(security.readRules(BOB))
+                .extracting(it -> it.pattern())
+                .containsExactlyInAnyOrder("orders", "orders/prices", CopyRules.PREFIX);
         assertThat(rules.matching(BOB, "::1", READ, ResourceType.TOPIC, "orders/prices"))
                 .hasSize(2);
     }

@@ -1,0 +1,96 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the rules of one user or group mean for AMQP's own topics, which can hold copies and dead
+ * letters of any other topic (ADR 92). A user who is denied to read another topic reads them only
+ * by a rule that names them.
+ *
+ * @param ofAddresses the denials that follow for readers of single messages
+ * @param ofTopics the denials that follow for readers of whole topics. These readers ignore a
+ *     denial of a part of a topic, so nothing follows from it
+ * @param exceptions the allowing rules that name AMQP's topics
+ */
+record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exceptions) {
+    /** The prefix of AMQP's own topics. */
+    static final String PREFIX = "amq.";
+
+    /** The beginnings of the names that {@code amq.topic} does not share with other protocols. */
+    private static final List<String> UNSHARED =
+            List.of(PREFIX, "$", "__mortise", "__consumer_offsets", "__transaction_state");
+
+    /** Begins an expression that leaves AMQP's topics out, as RabbitMQ's permissions do. */
+    private static final String EXCLUSION = "^(?!amq\\.)";
+
+    private static final CopyRules NONE =
+            new CopyRules(RuleMatcher.NONE, RuleMatcher.NONE, RuleMatcher.NONE);
+
+    /** Compiles rules that allow or deny reading topics. */
+    static CopyRules of(List<AccessRule> readRules) {
+        var compiled =
+                new CopyRules(
+                        matcher(denials(readRules.stream())),
+                        matcher(denials(readRules.stream().filter(CopyRules::mayCoverWholeTopic))),
+                        matcher(readRules.stream().filter(CopyRules::isException)));
+        return compiled.equals(NONE) ? NONE : compiled;
+    }
+
+    private static RuleMatcher matcher(Stream<AccessRule> rules) {
+        List<AccessRule> all = rules.toList();
+        return all.isEmpty() ? RuleMatcher.NONE : new RuleMatcher(all);
+    }
+
+    /** Returns the denials of AMQP's topics that follow from rules about reading topics. */
+    static Stream<AccessRule> denials(Stream<AccessRule> readRules) {
+        return readRules
+                .filter(it -> it.effect() == Effect.DENY && mayBeCopied(it))
+                .map(
+                        it ->
+                                AccessRule.of(
+                                        it.tenant(),
+                                        Effect.DENY,
+                                        it.principal(),
+                                        it.host(),
+                                        ResourceType.TOPIC,
+                                        PatternType.PREFIX,
+                                        PREFIX,
+                                        Operation.READ))
+                .distinct();
+    }
+
+    private static boolean mayBeCopied(AccessRule rule) {
+        String pattern = rule.pattern();
+        if (rule.patternType() != PatternType.REGEX) {
+            return UNSHARED.stream().noneMatch(pattern::startsWith);
+        }
+        boolean unshared =
+                !pattern.contains("|")
+                        && (pattern.startsWith("^amq\\.") || pattern.startsWith("^\\$"));
+        return !unshared && !pattern.isEmpty() && !pattern.startsWith(EXCLUSION);
+    }
+
+    private static boolean mayCoverWholeTopic(AccessRule rule) {
+        int slash = rule.pattern().indexOf('/');
+        return switch (rule.patternType()) {
+            case LITERAL, PREFIX -> slash < 0;
+            case FILTER -> slash < 0 || rule.pattern().startsWith("/#", slash);
+            case REGEX -> true;
+        };
+    }
+
+    private static boolean isException(AccessRule rule) {
+        return rule.effect() == Effect.ALLOW
+                && rule.pattern()
+                        .startsWith(rule.patternType() == PatternType.REGEX ? "^amq" : "amq");
+    }
+}

@@ -1,0 +1,52 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Operation;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+
+/** Which denials keep a user from the topics in which AMQP stores copies. */
+final class CopyRulesTest extends SecurityFixture {
+    @ParameterizedTest
+    @CsvSource({
+        "LITERAL, payroll, READ, false, false",
+        "PREFIX, pay, ALL, false, false",
+        "FILTER, payroll/#, READ, false, false",
+        "REGEX, ^\\$SYS|payroll, READ, false, false",
+        "FILTER, payroll/+, READ, true, false",
+        "LITERAL, payroll, WRITE, true, true",
+        "FILTER, $SYS/#, READ, true, true",
+        "LITERAL, amq.direct, READ, true, true",
+        "REGEX, ^(?!amq\\.)pay, READ, true, true"
+    })
+    void denialOfAGroup(
+            PatternType type,
+            String pattern,
+            Operation operation,
+            boolean readsTopic,
+            boolean readsAddress) {
+        user("ann", "x");
+        done(security.memberships().assign(ANN, List.of("guests")));
+        rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
+        rule(Effect.DENY, "Group:guests", type, pattern, operation);
+
+        assertThat(may(ANN, Operation.READ, "amq.default")).isEqualTo(readsTopic);
+        assertThat(may(ANN, Operation.READ, "amq.default/q")).isEqualTo(readsAddress);
+        if (!readsTopic) {
+            assertThat(security.allowedOnTopics(ANN, "::1", Operation.READ, "a")).isFalse();
+        }
+        assertThat(may(ANN, Operation.WRITE, "amq.default/q")).isTrue();
+        assertThat(may(BOB, Operation.READ, "amq.default/q")).isTrue();
+
+        rule(Effect.ALLOW, "User:*", PatternType.PREFIX, "amq.", Operation.READ);
+        assertThat(may(ANN, Operation.READ, "amq.default/q")).isTrue();
+    }
+}

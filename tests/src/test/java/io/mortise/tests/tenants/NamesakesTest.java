@@ -28,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Users of auth-http who have no groups, and share their name with another user. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -93,25 +94,48 @@ class NamesakesTest {
                 .statusCode();
     }
 
+    private void allow(String tenant, String user, String resource, String pattern) {
+        asOwner(
+                broker,
+                200,
+                "POST /rules?tenant=" + tenant,
+                "{'principal': 'User:%s', 'resource': '%s', 'pattern': '%s'}"
+                        .formatted(user, resource, pattern));
+    }
+
     @Test
     void aUserOfDefaultDoesNotGetTheRulesOfItsNamesake() throws Exception {
-        asOwner(
-                broker,
-                200,
-                "POST /rules?tenant=acme",
-                "{'principal': 'User:ann', 'pattern': 'plant'}");
-        asOwner(
-                broker,
-                200,
-                "POST /rules?tenant=acme",
-                "{'principal': 'User:guest', 'pattern': 'plant'}");
+        asOwner(broker, 200, "POST /topics?tenant=acme", "{'name': 'plant'}");
+        allow("acme", "ann", "topic", "plant");
+        assertThat(describeInAcme("ann", "plant")).as("before the other's login").isEqualTo(403);
 
         try (Device device = new Account("ann", "acme").mqtt(broker, "press")) {
             device.publish("plant/press", "private");
         }
 
-        assertThat(describeInAcme("ann", "plant")).isEqualTo(403);
-        assertThat(describeInAcme("guest", "plant")).as("has no namesake").isEqualTo(200);
+        allow("default", "ann", "user", "@acme");
+        assertThat(describeInAcme("ann", "plant")).as("even if it may enter").isEqualTo(403);
+    }
+
+    @Test
+    void aUserOfDefaultDoesNotGetThePersonalTopicOfItsNamesake() throws Exception {
+        asOwner(broker, 200, "POST /topics?tenant=acme", "{'name': 'of-eve'}");
+        allow("acme", "*", "topic", "of-{user}");
+
+        assertThat(describeInAcme("eve", "of-eve")).isEqualTo(403);
+    }
+
+    @Test
+    void rulesThatAreMeantForAUserOfDefaultApplyToIt() throws Exception {
+        asOwner(broker, 200, "POST /topics?tenant=acme", "{'name': 'lobby'}");
+        new Account("stored", "default").create(broker, "none");
+        allow("default", "admitted", "user", "@acme");
+        allow("acme", "permitted", "cluster", "vhost");
+
+        for (String user : List.of("stored", "admitted", "permitted")) {
+            allow("acme", user, "topic", "lobby");
+            assertThat(describeInAcme(user, "lobby")).as(user).isEqualTo(200);
+        }
     }
 
     @Test

@@ -63,6 +63,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     private final Metadata metadata;
     private final Tenants tenants;
+    private final TenantEntry entry;
     private final boolean anonymous;
     private final AuthenticatorChain chain;
     private final Memberships memberships;
@@ -110,6 +111,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         this.refusals = new RefusalLog(clock);
         this.chain = new AuthenticatorChain(scheduler, clock);
         this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
+        this.rules = new RuleBook(metadata.image());
+        this.entry = new TenantEntry(metadata, memberships, this, () -> rules);
         this.logins =
                 new Logins(
                         metadata,
@@ -124,7 +127,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         refusals,
                         this::isRemoved,
                         this::isLockedOut,
-                        this::sharesRulesWithNamesake,
+                        entry::sharesRulesWithNamesake,
                         this::unblockUser);
         this.proofs =
                 new Proofs(
@@ -134,7 +137,6 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         anonymous,
                         (executor, login) -> whenCurrent.accept(executor, login));
         this.remembered = logins.remembered();
-        this.rules = new RuleBook(metadata.image());
         this.following = metadata.onChange(new Follower());
     }
 
@@ -592,45 +594,14 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         return tenants;
     }
 
-    /**
-     * Implements {@link AccessControl#enter}. The rule that admits to an isolated tenant is one on
-     * a user, because {@code --resource all} gives ordinary clients every right on the cluster.
-     */
+    /** Implements {@link AccessControl#enter}. */
     public @Nullable Principal enter(Principal client, String host, TenantId tenant) {
-        if (client.tenant().equals(tenant)) {
-            return client;
-        }
-        boolean admitted =
-                client.tenant().equals(TenantId.DEFAULT)
-                        && (!tenants.isIsolated(tenant)
-                                || allowed(
-                                        client,
-                                        host,
-                                        Operation.READ,
-                                        ResourceType.USER,
-                                        "@" + tenant));
-        return admitted && !hasNamesake(client, tenant)
-                ? new Principal(tenant, client.name(), client.anonymous())
-                : null;
+        return entry.enter(client, host, tenant);
     }
 
-    /**
-     * Returns true if a known user of another tenant has the client's name, and groups or rules of
-     * its own. The client cannot enter that tenant: its principal there would equal that user's,
-     * and so get these rights.
-     */
+    /** Returns true if a client cannot enter a tenant because a known user there has its name. */
     public boolean hasNamesake(Principal client, TenantId tenant) {
-        if (client.tenant().equals(tenant)) {
-            return false;
-        }
-        var namesake = new Principal(tenant, client.name(), client.anonymous());
-        Membership membership = memberships.find(namesake);
-        return membership != null && (!membership.groups().isEmpty() || rules.names(namesake));
-    }
-
-    /** Returns true if a user of the default tenant could get this user's rules by its name. */
-    private boolean sharesRulesWithNamesake(Principal user) {
-        return !user.tenant().equals(TenantId.DEFAULT) && rules.names(user);
+        return entry.hasNamesake(client, tenant);
     }
 
     /** Returns true if clients without credentials are accepted. */

@@ -221,6 +221,16 @@ final class RuleBook {
         return tenant != null && tenant.users.containsKey(user.name());
     }
 
+    /** Returns the rules that allow a user something because of its name. */
+    List<AccessRule> grantsByName(Principal user) {
+        String principal = AccessRule.USER + user.name();
+        return pagesOf(user, List.of())
+                .flatMap(page -> page.rules.stream())
+                .filter(it -> it.effect() == Effect.ALLOW)
+                .filter(it -> it.principal().equals(principal) || it.refersToUserName())
+                .toList();
+    }
+
     /** Returns true if any rule refers to the client id. */
     boolean usesClientIds() {
         return usesClientIds;

@@ -214,4 +214,40 @@ class WithdrawnRightsTest extends TenantFixture {
                     .hasMessageContaining("access to vhost 'inn' refused");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"quay, DELETE, \"\"", "port, PUT, {'password': 'another'}"})
+    void aRevokedLoginDoesNotDeleteAnAutoDeleteQueue(String tenant, String method, String body)
+            throws Exception {
+        Account boss = tenant(tenant);
+        Account ann = new Account("ann@" + tenant, tenant).create(broker, "operator");
+        Connection reader = ann.amqp(broker);
+        try (Connection owner = boss.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("jobs", true, false, true, Map.of());
+            var closed = consume(reader, "jobs", false, new CopyOnWriteArrayList<>());
+            publish(channel, "", "jobs", "waiting");
+
+            call(boss, 200, method, "/users/" + ann.name(), body);
+            closed.get(60, SECONDS);
+            Await.until(
+                    "the end of the connection",
+                    () ->
+                            !asOwner(broker, 200, "GET /clients?tenant=" + tenant, "")
+                                    .toString()
+                                    .contains(ann.name()));
+
+            var received = new CompletableFuture<String>();
+            channel.basicConsume(
+                    "jobs",
+                    true,
+                    (_, it) -> received.complete(new String(it.getBody(), UTF_8)),
+                    _ -> received.complete("the queue is deleted"));
+            assertThat(received.get(60, SECONDS)).isEqualTo("waiting");
+        } finally {
+            reader.abort();
+        }
+    }
 }

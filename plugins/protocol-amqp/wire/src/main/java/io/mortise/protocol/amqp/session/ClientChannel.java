@@ -393,7 +393,10 @@ public final class ClientChannel {
 
     // Closing
 
-    /** Records that the channel is about to be closed because a consumer has lost its right. */
+    /**
+     * Records that the channel is about to be closed because a consumer has lost its right or its
+     * login.
+     */
     public void markRevoked() {
         revoked = true;
     }

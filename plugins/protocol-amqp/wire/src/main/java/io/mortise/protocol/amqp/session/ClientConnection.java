@@ -539,6 +539,7 @@ public final class ClientConnection extends OpenConnection {
     @Override
     protected void revoke(Set<Principal> principals) {
         if (login != null && principals.contains(login)) {
+            channels().forEach(ClientChannel::markRevoked);
             String text = "user '" + userName + "' was deleted or its password was changed";
             close(new AmqpException(ReplyCode.CONNECTION_FORCED, text), null);
         }

@@ -37,6 +37,14 @@ public interface Topics {
     /** Creates a topic that was requested explicitly. */
     CompletionStage<Topic> create(TopicSpec spec);
 
+    /**
+     * Like {@link #create}, for a topic that takes messages which the broker has already accepted,
+     * such as dead letters. It may use a limited reserve beyond the tenant's quota of partitions.
+     */
+    default CompletionStage<Topic> createFromReserve(TopicSpec spec) {
+        return create(spec); // default for a broker without quotas
+    }
+
     /** Performs all checks of {@link #create} without creating the topic. */
     CompletionStage<Void> validate(TopicSpec spec);
 

@@ -27,6 +27,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.rocketmq.WireClient;
 import io.mortise.tests.tenants.Account.Device;
 import io.mortise.tests.tenants.Transport.Client;
 
@@ -42,6 +43,8 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -538,6 +541,54 @@ class QuotasTest {
             return true;
         } catch (Mqtt5PubAckException _) {
             return false;
+        }
+    }
+
+    @Test
+    void rocketMqRetriesAndDeadLettersUseAReserveOfPartitions() throws Exception {
+        var tenant = LimitedTenant.create(broker, "retrying", "jobs");
+        Account account = tenant.account();
+        tenant.limit(broker, "partitions", 1);
+        try (var wire = new WireClient(broker.port("rocketmq"))) {
+            var sent =
+                    wire.call(account.signed(RequestCode.SEND_MESSAGE_V2, "a=p b=jobs e=0", "job"));
+            long position =
+                    MessageDecoder.decodeMessageId(sent.getExtFields().get("msgId")).getOffset();
+            String fields = "originTopic=jobs offset=" + position;
+            int sendBack = RequestCode.CONSUMER_SEND_MSG_BACK;
+
+            for (int level : new int[] {1, -1}) {
+                var response =
+                        wire.call(
+                                account.signed(
+                                        sendBack, fields + " group=g delayLevel=" + level, ""));
+                assertThat(response.getCode()).as(response.getRemark()).isZero();
+            }
+            assertThat(tenant.used(broker, "partitions")).isEqualTo(3);
+            assertThat(
+                            asOwner(
+                                            broker,
+                                            200,
+                                            "GET /messages?tenant=retrying&topic=rocketmq.dlq.g",
+                                            "")
+                                    .findValuesAsText("value"))
+                    .contains("job");
+
+            tenant.limit(broker, "partitions", null);
+            asOwner(
+                    broker,
+                    200,
+                    "POST /topics?tenant=retrying",
+                    "{'name': 'wide', 'partitions': 98}");
+            tenant.limit(broker, "partitions", 1);
+            assertThat(
+                            wire.call(
+                                            account.signed(
+                                                    sendBack,
+                                                    fields + " group=h delayLevel=-1",
+                                                    ""))
+                                    .getRemark())
+                    .contains("would have 102 partitions");
         }
     }
 }

@@ -133,6 +133,19 @@ public final class Metadata implements AutoCloseable {
         return changeBeyondLimits(limited(decision));
     }
 
+    /** Like {@link #change}, with the reserve beyond the tenants' quotas of partitions. */
+    public <T> CompletionStage<T> changeWithReserve(Decision<T> decision) {
+        return changeBeyondLimits(
+                now -> {
+                    Change<T> change = decision.decide(now);
+                    MetadataLimits current = limits;
+                    if (current != null) {
+                        current.checkWithReserve(now, change.records());
+                    }
+                    return change;
+                });
+    }
+
     /** Like {@link #change}, without the {@link MetadataLimits}. */
     public <T> CompletionStage<T> changeBeyondLimits(Decision<T> decision) {
         String fault = broken;

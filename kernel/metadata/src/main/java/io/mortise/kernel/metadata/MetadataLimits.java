@@ -31,6 +31,11 @@ public final class MetadataLimits {
      */
     private static final long HEAP_BYTES_PER_PARTITION = 12 * 1024;
 
+    /**
+     * The reserve is as large as the quota, and at least this. Clients can cause its use at will.
+     */
+    private static final long MIN_RESERVE_PARTITIONS = 100;
+
     private final MemoryBudget memory;
     private final long maxPartitions;
     private final ToLongBiFunction<MetadataImage, TenantId> partitionQuota;
@@ -51,6 +56,15 @@ public final class MetadataLimits {
 
     /** Throws a {@link RefusedException} if the records of one command may not be applied. */
     void check(MetadataImage image, List<MetadataRecord> records) {
+        check(image, records, false);
+    }
+
+    /** Like {@link #check}, for a command that may use the reserve beyond a quota of partitions. */
+    void checkWithReserve(MetadataImage image, List<MetadataRecord> records) {
+        check(image, records, true);
+    }
+
+    private void check(MetadataImage image, List<MetadataRecord> records, boolean withReserve) {
         TopicCreated created = null;
         Map<TenantId, Integer> added = new HashMap<>();
         for (MetadataRecord record : records) {
@@ -79,7 +93,7 @@ public final class MetadataLimits {
         }
         if (!added.isEmpty()) {
             String what = created == null ? "more partitions" : "topic '" + created.name() + "'";
-            added.forEach((tenant, count) -> checkQuota(image, tenant, what, count));
+            added.forEach((tenant, count) -> checkQuota(image, tenant, what, count, withReserve));
             admit(what);
             checkPartitions(image, what, added.values().stream().mapToInt(it -> it).sum());
         }
@@ -98,13 +112,15 @@ public final class MetadataLimits {
         return quota != Long.MAX_VALUE && partitionsOf(image, tenant) + added > quota;
     }
 
-    private void checkQuota(MetadataImage image, TenantId tenant, String what, int added) {
+    private void checkQuota(
+            MetadataImage image, TenantId tenant, String what, int added, boolean withReserve) {
         long quota = partitionQuota.applyAsLong(image, tenant);
         if (quota == Long.MAX_VALUE) {
             return;
         }
         long total = partitionsOf(image, tenant) + added;
-        if (total > quota) {
+        long reserve = withReserve ? Math.max(quota, MIN_RESERVE_PARTITIONS) : 0;
+        if (total - quota > reserve) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
                     "cannot create %s: tenant '%s' would have %d partitions, and its quota 'partitions' is %d"

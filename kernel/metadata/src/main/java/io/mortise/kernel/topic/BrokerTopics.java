@@ -142,6 +142,12 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
                 .thenApply(topic -> checkReplicas(topic, spec.configs()));
     }
 
+    @Override
+    public CompletionStage<Topic> createFromReserve(TopicSpec spec) {
+        Decision<TopicId> creation = image -> decisions.create(image, newId(), spec);
+        return metadata.changeWithReserve(creation).thenCompose(this::opened);
+    }
+
     /** Logs a warning if {@code min.insync.replicas} is above 1 on a single node. */
     private Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
         String key = TopicConfigKey.MIN_INSYNC_REPLICAS.key;

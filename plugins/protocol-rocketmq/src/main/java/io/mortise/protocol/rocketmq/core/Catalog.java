@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Looks up and creates topics by their RocketMQ names. Reading or writing a group's retry and
@@ -166,14 +167,15 @@ public final class Catalog implements Registration {
 
     /**
      * Creates a topic on first use, if the settings and ACL rules allow it. Call {@link
-     * #find(Caller, Operation, String)} first. Retry and dead-letter topics get one queue.
+     * #find(Caller, Operation, String)} first. Retry and dead-letter topics get one queue, even at
+     * the tenant's quota of partitions.
      *
      * @return a stage that completes when the topic's queues are open
      */
     public CompletionStage<Topic> createAutomatically(Caller caller, String name) {
         String stored = names.stored(name);
         if (Names.groupOf(name) != null) {
-            return create(caller.tenant(), name, 1);
+            return create(caller.tenant(), name, 1, topics::createFromReserve);
         } else if (!autoCreate) {
             throw unknown(name);
         }
@@ -204,11 +206,19 @@ public final class Catalog implements Registration {
      * @return a stage that completes when the topic's queues are open
      */
     public CompletionStage<Topic> create(TenantId tenant, String name, int queues) {
+        return create(tenant, name, queues, topics::create);
+    }
+
+    private CompletionStage<Topic> create(
+            TenantId tenant,
+            String name,
+            int queues,
+            Function<Topics.TopicSpec, CompletionStage<Topic>> creation) {
         Topic there = find(tenant, name);
         if (there != null) {
             return opened(there);
         }
-        return topics.create(
+        return creation.apply(
                         new Topics.TopicSpec(
                                 tenant, names.stored(name), queues, Map.of(), false, true))
                 .exceptionallyCompose(

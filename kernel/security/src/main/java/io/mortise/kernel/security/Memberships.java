@@ -25,8 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The groups of all users: an index of the definitions in the metadata, and the commands that
@@ -34,11 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * active node authorizes wills and the clients of broker nodes without a login. Thread-safe.
  */
 public final class Memberships {
-    /** The maximum number of memberships that come from logins. */
+    /** The maximum number of one tenant's memberships that come from logins. */
     static final int MAX_EXTERNAL = 100_000;
-
-    /** The maximum combined length of their definitions, in characters. */
-    private static final long MAX_EXTERNAL_LENGTH = 32 << 20;
 
     /** A membership in the index. */
     private static final class Entry {
@@ -55,15 +50,13 @@ public final class Memberships {
     private record Write(Principal user, Membership membership) {}
 
     private final Metadata metadata;
-    private final int maxExternal;
+    private final MembershipLimits limits;
     private final Map<Principal, Entry> index = new ConcurrentHashMap<>();
     private final Map<Write, CompletableFuture<Void>> writes = new ConcurrentHashMap<>();
-    private final AtomicInteger external = new AtomicInteger();
-    private final AtomicLong externalLength = new AtomicLong();
 
     Memberships(Metadata metadata, int maxExternal) {
         this.metadata = metadata;
-        this.maxExternal = maxExternal;
+        this.limits = new MembershipLimits(maxExternal);
     }
 
     /** Throws a {@link RefusedException} if some node of the cluster does not know groups. */
@@ -126,11 +119,11 @@ public final class Memberships {
 
     /** Returns true below half of the limits. The rest is for logins that need a membership. */
     boolean hasSpareRoom() {
-        return external.get() < maxExternal / 2 && externalLength.get() < MAX_EXTERNAL_LENGTH / 2;
+        return limits.hasSpareRoom();
     }
 
     int externalCount() {
-        return external.get();
+        return limits.users();
     }
 
     /**
@@ -213,12 +206,8 @@ public final class Memberships {
             MetadataImage image, Principal user, Membership membership) {
         requireLevel(metadata, "a login with groups");
         // The index lacks the other commands of this batch, so a batch can exceed the limit.
-        boolean full = external.get() >= maxExternal || externalLength.get() >= MAX_EXTERNAL_LENGTH;
-        if (full && Membership.find(image, user) == null) {
-            throw new RefusedException(
-                    Reason.QUOTA_EXCEEDED,
-                    "the groups cannot be stored: the limit is %d users or %d MB. Unused entries expire after 10 to 20 minutes"
-                            .formatted(maxExternal, MAX_EXTERNAL_LENGTH >> 20));
+        if (Membership.find(image, user) == null) {
+            limits.requireRoom(user.tenant());
         }
         return isStored(image, user) ? List.of() : records(image, user, membership);
     }
@@ -263,8 +252,8 @@ public final class Memberships {
                 Principal user = Membership.user(put.name());
                 int length = put.name().length() + put.text().length();
                 var entry = new Entry(Membership.parse(put.text()), length);
-                count(index.put(user, entry), -1);
-                count(entry, 1);
+                count(user, index.put(user, entry), -1);
+                count(user, entry, 1);
                 if (entry.membership.revoked()) {
                     revoked.add(user);
                 }
@@ -273,7 +262,7 @@ public final class Memberships {
                     && removed.plugin().equals(Membership.OWNER)) {
                 Principal user = Membership.user(removed.name());
                 Entry entry = index.remove(user);
-                count(entry, -1);
+                count(user, entry, -1);
                 // A connection that stayed open would escape the denials of its groups.
                 if (entry != null && entry.membership.isExternal()) {
                     revoked.add(user);
@@ -284,10 +273,9 @@ public final class Memberships {
         return changed;
     }
 
-    private void count(@Nullable Entry entry, int sign) {
+    private void count(Principal user, @Nullable Entry entry, int sign) {
         if (entry != null && entry.membership.isExternal()) {
-            external.addAndGet(sign);
-            externalLength.addAndGet((long) sign * entry.length);
+            limits.add(user.tenant(), sign, (long) sign * entry.length);
         }
     }
 }

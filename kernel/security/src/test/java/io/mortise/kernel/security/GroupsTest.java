@@ -363,6 +363,22 @@ class GroupsTest extends SecurityFixture {
     }
 
     @Test
+    void aFullTenantLeavesRoomForOthers() {
+        var small = new Memberships(metadata, 8);
+        metadata.onChange((_, _, records) -> small.apply(records, new HashSet<>()));
+        Membership none = Membership.of(Set.of(), "directory");
+
+        for (int room : new int[] {8, 4, 2}) {
+            var tenant = new TenantId("of" + room);
+            for (int i = 0; i < room; i++) {
+                done(small.store(new Principal(tenant, "user" + i, false), none));
+            }
+            assertThatThrownBy(() -> done(small.store(new Principal(tenant, "last", false), none)))
+                    .hasMessageContaining("QUOTA_EXCEEDED");
+        }
+    }
+
+    @Test
     void aLoginOnAnotherNodeUnblocksARemovedUser() {
         user("bob", "x");
         done(users.remove(TenantId.DEFAULT, "bob"));

@@ -220,6 +220,18 @@ public final class VirtualHost {
                 () -> cleanUp(table.removeExchange(exchange), executor));
     }
 
+    /** Runs a change unless the exchange exists. A declaration of the exchange waits for it. */
+    CompletionStage<Void> unlessExchangeExists(
+            String exchange, Executor executor, Supplier<CompletionStage<Void>> change) {
+        return serializer.take(
+                "exchange/" + exchange,
+                executor,
+                () ->
+                        table.exchange(exchange) == null
+                                ? change.get()
+                                : CompletableFuture.completedFuture(null));
+    }
+
     // Queues
 
     /** Returns true if this node leads, or would lead, the queue with that name. */

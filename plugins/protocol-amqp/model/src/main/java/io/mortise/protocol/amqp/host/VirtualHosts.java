@@ -53,6 +53,7 @@ public final class VirtualHosts implements AutoCloseable {
     private final Registration changes;
     private final Registration transientChanges;
     private final Registration topics;
+    private final Registration abandonedTopics;
     private volatile boolean started;
     private volatile boolean recovered;
 
@@ -74,6 +75,8 @@ public final class VirtualHosts implements AutoCloseable {
         started = true;
         hosts.values().forEach(VirtualHost::start);
         this.topics = context.broker().topics().onChange(Runnable::run, new WithQueues());
+        this.abandonedTopics =
+                new AbandonedTopics(hosts, context.broker().topics(), context.scheduler());
     }
 
     /** The virtual host of a tenant. */
@@ -260,6 +263,7 @@ public final class VirtualHosts implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
+        abandonedTopics.close();
         topics.close();
         transientChanges.close();
         changes.close();

@@ -150,6 +150,11 @@ public final class Addresses {
                 shared ? origin.routingKey() + ".#" : "");
     }
 
+    /** Returns the name of the durable exchange that a topic is named after, or null. */
+    public static @Nullable String exchangeOfTopic(String topic) {
+        return topic.startsWith(EXCHANGE_PREFIX) ? origin(topic).exchange() : null;
+    }
+
     /** Exchange and routing key of a message that another protocol published. */
     static Origin origin(String address) {
         String[] levels = address.split("/", -1);

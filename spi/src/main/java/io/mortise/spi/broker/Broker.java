@@ -186,13 +186,15 @@ public interface Broker {
     record ProducerIdBlock(long first, int count) {}
 
     /**
-     * Deletes all retained messages of a tenant other than the default one, for a protocol through
-     * which clients delete tenants. The plugin must authorize the request. Blocks until the
-     * deletions are durable, and must not be called on an event loop.
+     * Deletes the persistent sessions, the retained messages, the consumer groups without members,
+     * and the settings of all running protocols, of a tenant other than the default one. This is
+     * for a protocol through which clients delete tenants. It may publish wills, so delete the
+     * topics afterwards. The plugin must authorize the request. Blocks until the deletions are
+     * durable, and must not be called on an event loop.
      *
      * @throws io.mortise.spi.RefusedException if a deletion cannot be stored
      */
-    default void deleteRetainedMessages(TenantId tenant) {
-        // The default is for a broker that stores no retained messages.
+    default void deleteTenantState(TenantId tenant) {
+        // The default is for a broker that stores no such state.
     }
 }

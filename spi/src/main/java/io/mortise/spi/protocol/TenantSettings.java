@@ -13,8 +13,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface TenantSettings {
     /**
-     * Removes the settings of an empty tenant that is about to be deleted. May be called from any
-     * thread but an event loop, and blocks until the removal is stored.
+     * Removes the settings of a tenant that is about to be deleted. May be called from any thread
+     * but an event loop, and blocks until the removal is stored.
      */
     void removeSettings(TenantId tenant);
 }

@@ -9,16 +9,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.rabbitmq.client.Connection;
 
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.rocketmq.WireClient;
 import io.mortise.tests.tenants.Account.Device;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 
 /** Deleting tenants and virtual hosts, and reusing their names. */
@@ -133,5 +140,45 @@ class TenantDeletionTest extends TenantFixture {
             device.subscribe("#").publish("config/end", "end");
             assertThat(device.receiveUntil("end")).containsExactly("new", "end");
         }
+    }
+
+    @Test
+    void aDeletedVirtualHostLeavesNoSessionsGroupsOrSettings() throws Exception {
+        Account root = new Account("root7", "default").create(broker, "administrator");
+        call(root, 201, "PUT", "/api/vhosts/shed", "");
+        Account ann = new Account("ann@shed", "shed").create(broker, "administrator");
+        command(0, "topic create tools --tenant shed");
+        ann.mqtt(broker, "asleep").subscribe("tools/#").subscribe("$share/g/tools/#").close();
+        assertThat(rocketMq(ann, RequestCode.PUT_KV_CONFIG, "namespace=n key=k value=v")).isZero();
+        rocketMq(
+                ann,
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                "consumerGroup=pullers topic=tools queueId=0 commitOffset=0");
+        try (Admin admin = Admin.create(ann.kafka(broker, "PLAIN"));
+                Device online = ann.mqtt(broker, "online")) {
+            var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "saw"));
+            var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1024.0);
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(rate))))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets(
+                            "fetchers",
+                            Map.of(new TopicPartition("tools", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            assertThat(call(ann, 200, "GET", "/tenants/shed", ""))
+                    .contains("\"sessions\":2", "\"groups\":2");
+
+            call(root, 204, "DELETE", "/api/vhosts/shed", "");
+            call(root, 201, "PUT", "/api/vhosts/shed", "");
+
+            assertThat(call(ann, 200, "GET", "/tenants/shed", ""))
+                    .contains("\"sessions\":0", "\"groups\":0", "\"queues\":0");
+            Await.until("the end of the connection", () -> !online.isConnected());
+            assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
+                    .isEmpty();
+        }
+        assertThat(rocketMq(ann, RequestCode.GET_KV_CONFIG, "namespace=n key=k"))
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
     }
 }

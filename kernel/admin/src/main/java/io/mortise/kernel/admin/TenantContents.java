@@ -6,16 +6,24 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.session.RetainedDirectory;
 import io.mortise.kernel.session.SessionDirectory;
+import io.mortise.kernel.session.SessionFilter;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ProtocolExchanges;
 import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -23,6 +31,8 @@ import java.util.concurrent.atomic.LongAdder;
  * its deletion. Its remaining state is removed with it.
  */
 public final class TenantContents {
+    private static final Logger LOG = LoggerFactory.getLogger(TenantContents.class);
+
     /** The prefix of the exchanges that every tenant has (AMQP 0-9-1, section 3.1.10). */
     private static final String PREDECLARED = "amq.";
 
@@ -70,6 +80,36 @@ public final class TenantContents {
     void removeRemainingState(TenantId tenant) {
         retained.deleteAll(tenant);
         protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(tenant));
+    }
+
+    /** Implements {@link io.mortise.spi.broker.Broker#deleteTenantState}. Blocks. */
+    public void deleteState(TenantId tenant) {
+        if (tenant.equals(TenantId.DEFAULT)) {
+            throw AdminCall.invalid("the tenant 'default' cannot be deleted");
+        }
+        // Sessions go first, because their wills may be retained.
+        sessions.deleteMatching(tenant, new SessionFilter("", null, null, 0, true));
+        protocols.with(ConsumerGroupChanges.class).values().forEach(it -> deleteGroups(it, tenant));
+        removeRemainingState(tenant);
+    }
+
+    private static void deleteGroups(ConsumerGroupChanges owner, TenantId tenant) {
+        for (String group : owner.groupNames(tenant).toCompletableFuture().join()) {
+            try {
+                owner.deleteGroup(tenant, group).toCompletableFuture().join();
+            } catch (CompletionException e) {
+                Reason reason =
+                        e.getCause() instanceof RefusedException it ? it.refusal().reason() : null;
+                if (reason == Reason.IN_USE) {
+                    LOG.warn(
+                            "Group '{}' of the deleted tenant '{}' stays, because it has members",
+                            group,
+                            tenant);
+                } else if (reason != Reason.UNKNOWN_RESOURCE) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Names the permissions and limits that the running protocols store for a tenant. Blocks. */

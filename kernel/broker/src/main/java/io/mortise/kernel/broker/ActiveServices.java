@@ -284,6 +284,9 @@ final class ActiveServices {
                         new OtherReaders(topics, scheduler, readers, readiness),
                         checkNanos),
                 AcknowledgedRetention::close);
+        var tenantContents =
+                new TenantContents(
+                        sessions.directory(), queues, sessions.retainedDirectory(), protocols);
         NodeBroker self =
                 new NodeBroker(
                         clusterId,
@@ -291,6 +294,7 @@ final class ActiveServices {
                         metadata,
                         topics,
                         sessions,
+                        tenantContents::deleteState,
                         sessions.messages(),
                         held,
                         security,
@@ -341,8 +345,7 @@ final class ActiveServices {
                 admin,
                 metadata,
                 protocols,
-                new TenantContents(
-                        sessions.directory(), queues, sessions.retainedDirectory(), protocols),
+                tenantContents,
                 closings.add(
                         new QuotaUsage(quotas, metadata, topics, scheduler), QuotaUsage::close),
                 clock);

@@ -5,7 +5,6 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.HeldMessages;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The {@link Broker} that plugins see. */
@@ -32,7 +32,8 @@ final class NodeBroker implements Broker {
     private final Metadata metadata;
     private final ProducerIds producerIds;
     private final Topics topics;
-    private final SessionRegistry sessions;
+    private final Sessions sessions;
+    private final Consumer<TenantId> tenantDeletion;
     private final Messages messages;
     private final HeldMessages held;
     private final Security security;
@@ -52,7 +53,8 @@ final class NodeBroker implements Broker {
             int nodeId,
             Metadata metadata,
             Topics topics,
-            SessionRegistry sessions,
+            Sessions sessions,
+            Consumer<TenantId> tenantDeletion,
             Messages messages,
             HeldMessages held,
             Security security,
@@ -68,6 +70,7 @@ final class NodeBroker implements Broker {
         this.producerIds = new ProducerIds(metadata);
         this.topics = topics;
         this.sessions = sessions;
+        this.tenantDeletion = tenantDeletion;
         this.messages = messages;
         this.held = held;
         this.security = security;
@@ -195,7 +198,7 @@ final class NodeBroker implements Broker {
     }
 
     @Override
-    public void deleteRetainedMessages(TenantId tenant) {
-        sessions.retainedDirectory().deleteAll(tenant);
+    public void deleteTenantState(TenantId tenant) {
+        tenantDeletion.accept(tenant);
     }
 }

@@ -107,7 +107,7 @@ record StatelessBroker(
     }
 
     @Override
-    public void deleteRetainedMessages(TenantId tenant) {
-        throw unsupported("store of retained messages");
+    public void deleteTenantState(TenantId tenant) {
+        throw unsupported("state of tenants");
     }
 }

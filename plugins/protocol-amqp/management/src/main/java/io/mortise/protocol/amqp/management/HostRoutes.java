@@ -195,7 +195,7 @@ final class HostRoutes {
             }
         }
         hosts.removeRemainingState(tenant);
-        inside.broker().deleteRetainedMessages(tenant);
+        inside.broker().deleteTenantState(tenant);
         String name = VirtualHosts.name(tenant);
         inside.usage().limits().removeAll(Subject.VIRTUAL_HOST, name);
         for (Topic topic : inside.broker().topics().all(tenant)) {

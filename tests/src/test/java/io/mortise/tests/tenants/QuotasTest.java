@@ -27,6 +27,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.rocketmq.WireClient;
 import io.mortise.tests.tenants.Account.Device;
 import io.mortise.tests.tenants.Transport.Client;
@@ -589,6 +590,27 @@ class QuotasTest {
                                                     ""))
                                     .getRemark())
                     .contains("would have 102 partitions");
+        }
+    }
+
+    @Test
+    void clientEventsAreStoredAtTheQuotaOfPartitions(@TempDir Path folder) throws Exception {
+        try (var own =
+                EmbeddedBroker.builder(folder)
+                        .plugins("storage-segment", "auth-builtin", "protocol-mqtt")
+                        .config("clients: {events: true}\n" + QuickPasswords.CONFIG)
+                        .start()) {
+            var tenant = LimitedTenant.create(own, "watched", "data");
+            tenant.limit(own, "partitions", 1);
+
+            tenant.account().mqtt(own, "pump").close();
+
+            Await.until(
+                    "the topic of events",
+                    () ->
+                            asOwner(own, 200, "GET /topics?tenant=watched", "")
+                                    .toString()
+                                    .contains("mortise-client-events"));
         }
     }
 }

@@ -56,7 +56,7 @@ final class EventTopic implements ClientEvents.Store {
         if (topic == null) {
             try {
                 var spec = new TopicSpec(tenant, TopicNames.CLIENT_EVENTS, -1, CONFIGS, false);
-                topic = topics.create(spec).toCompletableFuture().join();
+                topic = topics.createFromReserve(spec).toCompletableFuture().join();
             } catch (CompletionException failed) {
                 topic = topics.find(tenant, TopicNames.CLIENT_EVENTS); // created concurrently
                 if (topic == null) {

@@ -28,7 +28,7 @@ public record ObjectName(long epoch, long version, Kind kind) {
     private static final int SEQUENCE_BITS = 22;
     private static final int KIND_BITS = 2;
 
-    /** What an object contains. */
+    /** The type of an object's content. */
     public enum Kind {
         DATA,
         PAGE,

@@ -36,7 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What an export contains, and how it applies. */
+/** Tests the contents of an export, and the result of applying it. */
 final class ExportTest extends TenantFixture {
     @Test
     void argumentsOfAClientKeepTheirTypesThroughAnExport() throws Exception {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What pruning deletes, and what it keeps. */
+/** Tests that pruning deletes only undeclared, unused resources within its scope. */
 final class PruningTest extends TenantFixture {
     @Test
     void pruneStaysWithinItsScopeAndKeepsMessagesAndObjectsOfClients() throws Exception {

@@ -145,7 +145,7 @@ final class SessionModelPublisher {
                                 if (refusal != null && failures && world.node != null) {
                                     ledger.refusedUnheard(what[1]);
                                 }
-                                return; // nobody hears of it
+                                return; // A disconnected client gets no response.
                             }
                             if (refusal == null) {
                                 ledger.confirmed(what[1]);
@@ -155,7 +155,7 @@ final class SessionModelPublisher {
                                 }
                                 overTheNetwork(() -> releaseNow(id));
                             } else {
-                                inFlight.remove(id); // told that it failed
+                                inFlight.remove(id); // The client received the refusal.
                             }
                         });
     }
@@ -194,7 +194,7 @@ final class SessionModelPublisher {
                         });
     }
 
-    /** What its old connection could not place yet is not overtaken. */
+    /** Reconnects the writer. New messages must not overtake those that await an offset. */
     void writerMoves() {
         if (random.nextBoolean()) {
             writer.close(End.ABNORMAL);

@@ -179,7 +179,7 @@ final class SessionModelRun {
         }
     }
 
-    /** Whoever was sent away because a log failed connects again. */
+    /** Reconnects the clients that were disconnected because a log failed. */
     private void comeBack() {
         if (!publisher.connected()) {
             publisher.connectWriter();
@@ -200,7 +200,7 @@ final class SessionModelRun {
         }
     }
 
-    /** Somebody who wants to know how things stand, while they change. */
+    /** Adds a client that subscribes to the retained messages while they are being updated. */
     private void watch() {
         Client client = world.connected("w" + watchers.size(), true, 0, 1 + random.nextInt(3));
         int qos = random.nextInt(3);

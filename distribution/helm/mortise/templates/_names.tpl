@@ -13,6 +13,15 @@ SPDX-License-Identifier: Apache-2.0
 {{ include "mortise.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{- /*
+The ConfigMap of a member or single node, or with `.broker` of a broker node. In a cluster its name depends on the configuration.
+A change therefore never reaches an outdated pod, whose container could not restart with a mistaken setting.
+*/ -}}
+{{- define "mortise.configMap" -}}
+{{ include "mortise.name" . }}{{ if .broker }}-brokers{{ end }}
+{{- if include "mortise.cluster" . }}-config-{{ include "mortise.config" . | sha256sum | trunc 10 }}{{ end }}
+{{- end -}}
+
 {{- define "mortise.passwordSecret" -}}
 {{ .Values.auth.existingSecret | default (printf "%s-admin" (include "mortise.name" .)) }}
 {{- end -}}

@@ -78,7 +78,6 @@ spec:
         - {name: MORTISE_CLUSTER__META, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
         {{- else if $cluster }}
-        # Not in the ConfigMap, which also changes in pods that an upgrade has not replaced yet.
         - {name: MORTISE_CLUSTER__PEERS, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
         - name: MORTISE_NODE_ID
@@ -147,7 +146,7 @@ spec:
     - name: config
       projected:
         sources:
-          - configMap: {name: {{ include "mortise.name" . }}{{ ternary "-brokers" "" $broker }}}
+          - configMap: {name: {{ include "mortise.configMap" . }}}
           {{- with and (not $broker) .Values.auth.usersSecret }}
           - secret: {name: {{ quote . }}, items: [{key: users.yaml, path: users.yaml}]}
           {{- end }}

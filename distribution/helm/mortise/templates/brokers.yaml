@@ -7,10 +7,12 @@ SPDX-License-Identifier: Apache-2.0
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}
+  name: {{ include "mortise.configMap" (dict "broker" true "Values" $.Values "Release" $.Release) }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "mortise.brokerLabels" $ | nindent 4 }}
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
 data:
   mortise.yaml: |
     {{- omit (include "mortise.config" $ | fromYaml) "cluster" | toYaml | nindent 4 }}

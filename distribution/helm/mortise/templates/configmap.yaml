@@ -5,10 +5,12 @@ SPDX-License-Identifier: Apache-2.0
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "mortise.name" $ }}
+  name: {{ include "mortise.configMap" $ }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "mortise.labels" $ | nindent 4 }}
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
 data:
   mortise.yaml: |
     {{- include "mortise.config" . | nindent 4 }}

@@ -21,9 +21,10 @@ rules:
   - {apiGroups: [mortise.io], resources: [mortiseclusters], verbs: [get, list, watch]}
   - {apiGroups: [mortise.io], resources: [mortiseresources], verbs: [list, watch]}
   - {apiGroups: [mortise.io], resources: [mortiseclusters/status, mortiseresources/status], verbs: [patch]}
-  - {apiGroups: [apps], resources: [statefulsets, deployments], verbs: [get, create, patch]}
-  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch]}
-  - {apiGroups: [""], resources: [configmaps], verbs: [get, create, patch]}
+  # With OwnerReferencesPermissionEnforcement, adopting an orphaned object requires the right to delete it.
+  - {apiGroups: [apps], resources: [statefulsets, deployments], verbs: [get, create, patch, delete]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, patch, delete]}
   - {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [pods], verbs: [list, delete]}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}

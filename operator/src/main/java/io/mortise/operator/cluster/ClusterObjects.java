@@ -39,11 +39,13 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
      */
     List<HasMetadata> render(int members, boolean holdBrokers, Role serving) {
         List<HasMetadata> objects = new ArrayList<>();
+        var files = new ConfigFiles(names, spec);
         for (Role role : Role.values()) {
             objects.add(
                     new ConfigMapBuilder()
-                            .withMetadata(metadata(role).build())
-                            .withData(new ConfigFiles(names, spec).of(role))
+                            .withMetadata(
+                                    metadata(role).withName(files.configMapName(role)).build())
+                            .withData(files.of(role))
                             .build());
             objects.add(disruptionBudget(role));
         }
@@ -189,7 +191,7 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
 
     private ObjectMetaBuilder metadata(Role role) {
         return new ObjectMetaBuilder()
-                .withName(role == Role.MEMBER ? names.base() : names.brokers())
+                .withName(names.workload(role))
                 .withNamespace(names.namespace())
                 .withLabels(names.labels(role))
                 .withOwnerReferences(owner);

@@ -100,8 +100,13 @@ final class ClusterPass {
             secrets.generate(spec);
         }
         owned.apply(objects);
-        if (step.equals(Step.Done.SERVING)
-                && !brokers.areRolledOut(spec.runningBrokers(), revision(spec, Role.BROKER))) {
+        boolean rolledOut =
+                brokers.areRolledOut(spec.runningBrokers(), revision(spec, Role.BROKER));
+        if (step instanceof Step.Done && rolledOut) {
+            // Until now, a controller could still create a pod from an earlier template.
+            owned.deleteUnusedConfigMaps(objects);
+        }
+        if (step.equals(Step.Done.SERVING) && !rolledOut) {
             return new Step.Wait(
                     "BrokerNodesNotReady", "Waiting for the Deployment " + names.brokers());
         }

@@ -80,8 +80,7 @@ public final class ClusterReconciler implements Reconciler<MortiseCluster> {
             MortiseCluster resource, ClusterPass pass, boolean accepted, Step step) {
         long generation = resource.getMetadata().getGeneration();
         Observation seen = pass.members();
-        boolean available =
-                seen.pods().values().stream().anyMatch(it -> it.state() == MemberPod.State.READY);
+        boolean available = seen.isAvailable();
         var conditions =
                 new Conditions(conditions(resource), generation, clock.instant())
                         .add(

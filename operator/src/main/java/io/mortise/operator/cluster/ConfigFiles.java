@@ -28,6 +28,14 @@ record ConfigFiles(Names names, ClusterSpec spec) {
         return "/etc/mortise-tls/" + listener;
     }
 
+    /**
+     * Returns a name that depends on the files. A change therefore never reaches an outdated pod,
+     * whose container could not restart with a mistaken setting.
+     */
+    String configMapName(Role role) {
+        return names.workload(role) + "-config-" + Checksum.of(of(role)).substring(0, 10);
+    }
+
     /** Returns the files by name. */
     Map<String, String> of(Role role) {
         ObjectNode config = spec.config().deepCopy();

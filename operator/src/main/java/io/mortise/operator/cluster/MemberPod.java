@@ -2,15 +2,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
 
 /**
  * What Kubernetes knows of a member's pod.
  *
  * @param id the pod's ordinal, which is the node's id
  * @param revision see {@link PodTemplate#revision}
+ * @param antiAffinity the required rules, which also keep other pods off this pod's machine
+ * @param schedulingProblem the scheduler's message if no machine fits the pod, otherwise null
  */
-record MemberPod(int id, String revision, State state) {
+record MemberPod(
+        int id,
+        String revision,
+        State state,
+        List<PodAffinityTerm> antiAffinity,
+        @Nullable String schedulingProblem) {
     enum State {
         /** No broker has passed the startup probe: the pod is pending, starting or crashing. */
         NOT_STARTED,
@@ -26,7 +40,24 @@ record MemberPod(int id, String revision, State state) {
         return new MemberPod(
                 id,
                 pod.getMetadata().getAnnotations().getOrDefault(PodTemplate.REVISION, ""),
-                state(pod));
+                state(pod),
+                antiAffinity(pod),
+                schedulingProblem(pod));
+    }
+
+    private static List<PodAffinityTerm> antiAffinity(Pod pod) {
+        Affinity affinity = pod.getSpec().getAffinity();
+        return affinity == null || affinity.getPodAntiAffinity() == null
+                ? List.of()
+                : affinity.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution();
+    }
+
+    private static @Nullable String schedulingProblem(Pod pod) {
+        return pod.getStatus().getConditions().stream()
+                .filter(it -> it.getType().equals("PodScheduled") && it.getStatus().equals("False"))
+                .map(it -> Objects.requireNonNullElse(it.getMessage(), "no reason given"))
+                .findFirst()
+                .orElse(null);
     }
 
     private static State state(Pod pod) {

@@ -36,6 +36,11 @@ record Names(String namespace, String resource) {
         return base() + "-brokers";
     }
 
+    /** Returns the name of a role's StatefulSet or Deployment. */
+    String workload(Role role) {
+        return role == Role.MEMBER ? base() : brokers();
+    }
+
     String pod(int id) {
         return base() + "-" + id;
     }

@@ -4,6 +4,7 @@ package io.mortise.operator.cluster;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -36,6 +37,19 @@ record Observation(
                 && pod.state() == MemberPod.State.READY
                 && roster != null
                 && roster.members().get(id) == Roster.State.IN_SYNC;
+    }
+
+    /** Returns true if a pod is ready, so that the Services lead clients to it. */
+    boolean isAvailable() {
+        return pods.values().stream().anyMatch(it -> it.state() == MemberPod.State.READY);
+    }
+
+    /** Returns the pods for which the scheduler finds no machine, the lowest id first. */
+    List<MemberPod> unschedulable() {
+        return pods.values().stream()
+                .filter(it -> it.schedulingProblem() != null)
+                .sorted(Comparator.comparingInt(MemberPod::id))
+                .toList();
     }
 
     /** Returns the ids below {@code end} that are not in sync. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Service;
@@ -10,6 +11,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.mortise.operator.status.InvalidField;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Writes a resource's objects by server-side apply, and leaves all others alone. */
 record OwnedObjects(KubernetesClient client, Names names, OwnerReference owner) {
@@ -71,6 +75,42 @@ record OwnedObjects(KubernetesClient client, Names names, OwnerReference owner) 
                 external.delete();
             }
         }
+    }
+
+    /** Deletes the ConfigMaps that are neither among the objects nor mounted by a pod. */
+    void deleteUnusedConfigMaps(List<HasMetadata> objects) {
+        var labels = Map.of(Names.MANAGED_BY, Names.OPERATOR, Names.INSTANCE, names.resource());
+        Set<String> wanted =
+                objects.stream()
+                        .filter(ConfigMap.class::isInstance)
+                        .map(it -> it.getMetadata().getName())
+                        .collect(Collectors.toSet());
+        List<ConfigMap> outdated =
+                client
+                        .configMaps()
+                        .inNamespace(names.namespace())
+                        .withLabels(labels)
+                        .list()
+                        .getItems()
+                        .stream()
+                        .filter(it -> owns(it) && !wanted.contains(it.getMetadata().getName()))
+                        .toList();
+        if (outdated.isEmpty()) {
+            return;
+        }
+        Set<String> mounted =
+                client
+                        .pods()
+                        .inNamespace(names.namespace())
+                        .withLabels(labels)
+                        .list()
+                        .getItems()
+                        .stream()
+                        .flatMap(it -> PodVolumes.configMapNames(it.getSpec()))
+                        .collect(Collectors.toSet());
+        outdated.stream()
+                .filter(it -> !mounted.contains(it.getMetadata().getName()))
+                .forEach(it -> client.resource(it).delete());
     }
 
     private void apply(HasMetadata object, boolean dryRun) {

@@ -33,6 +33,19 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
     private static final String UPDATING = "Updating";
 
     Step next() {
+        Step step = choose();
+        List<MemberPod> unschedulable = seen.unschedulable();
+        if (step instanceof Wait(String phase, String cause) && !unschedulable.isEmpty()) {
+            MemberPod pod = unschedulable.getFirst();
+            return new Wait(
+                    phase,
+                    "%s. The pod of node %d cannot be scheduled: %s"
+                            .formatted(cause, pod.id(), pod.schedulingProblem()));
+        }
+        return step;
+    }
+
+    private Step choose() {
         // Without a serving cluster there is no majority to protect, and a new one needs all nodes.
         if (seen.replicas() != wanted
                 && (wanted == 0 || maintenance || seen.replicas() < MIN_MEMBERS)) {
@@ -50,7 +63,7 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
             return enterMaintenance();
         }
         Roster roster = seen.roster();
-        Step step = roster == null ? null : shrink(roster);
+        Step step = roster == null ? replaceRepellingPod() : shrink(roster);
         if (step == null) {
             step = replaceStuckPod();
         }
@@ -125,6 +138,29 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
                                         && (roster == null
                                                 || roster.members().get(it.id())
                                                         != Roster.State.IN_SYNC))
+                .findFirst()
+                .map(it -> new Replace(it.id()))
+                .orElse(null);
+    }
+
+    /**
+     * An outdated pod's anti-affinity keeps new pods off its machine, even if the spec no longer
+     * has that rule. Such pods are all replaced if none serves. A revision that cannot be scheduled
+     * for another reason spreads no further, because the outdated members may only be in an
+     * election.
+     */
+    private @Nullable Step replaceRepellingPod() {
+        MemberPod pending =
+                seen.unschedulable().stream()
+                        .filter(it -> it.revision().equals(revision))
+                        .findFirst()
+                        .orElse(null);
+        if (pending == null || seen.isAvailable()) {
+            return null;
+        }
+        return outdated().stream()
+                .filter(it -> it.state() != State.TERMINATING)
+                .filter(it -> !pending.antiAffinity().containsAll(it.antiAffinity()))
                 .findFirst()
                 .map(it -> new Replace(it.id()))
                 .orElse(null);

@@ -47,21 +47,22 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
 
     /**
      * Returns a checksum of the pod without its list of peers. Running members learn of new ones by
-     * themselves, so a change of their number restarts none.
+     * themselves, so a change of their number restarts none. The suffix of the ConfigMap's name is
+     * omitted too: an annotation covers the files, and pods of release 0.7.0 keep their revision.
      */
     String revision() {
-        return Checksum.of(builder(0).build());
+        return Checksum.of(builder(0, names.workload(role)).build());
     }
 
     PodTemplateSpec render(int members) {
-        return builder(members)
+        return builder(members, new ConfigFiles(names, spec).configMapName(role))
                 .editMetadata()
                 .addToAnnotations(REVISION, revision())
                 .endMetadata()
                 .build();
     }
 
-    private PodTemplateSpecBuilder builder(int members) {
+    private PodTemplateSpecBuilder builder(int members, String configMap) {
         var volumes = new PodVolumes(names, spec, role);
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
@@ -84,7 +85,7 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
                 .withImagePullSecrets(
                         spec.image().pullSecrets().stream().map(LocalObjectReference::new).toList())
                 .withContainers(container(members, volumes))
-                .withVolumes(volumes.volumes())
+                .withVolumes(volumes.volumes(configMap))
                 .endSpec();
     }
 

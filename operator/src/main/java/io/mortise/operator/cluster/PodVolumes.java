@@ -37,8 +37,17 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
                 .orElse(null);
     }
 
-    List<Volume> volumes() {
-        List<Volume> volumes = new ArrayList<>(List.of(emptyDir("tmp"), config()));
+    /** Returns the names of the ConfigMaps in a pod's projected volumes. */
+    static Stream<String> configMapNames(PodSpec pod) {
+        return pod.getVolumes().stream()
+                .filter(it -> it.getProjected() != null)
+                .flatMap(it -> it.getProjected().getSources().stream())
+                .filter(it -> it.getConfigMap() != null)
+                .map(it -> it.getConfigMap().getName());
+    }
+
+    List<Volume> volumes(String configMap) {
+        List<Volume> volumes = new ArrayList<>(List.of(emptyDir("tmp"), config(configMap)));
         if (role == Role.MEMBER) {
             volumes.add(secret(PASSWORD, names.passwordSecret(spec), "password"));
         }
@@ -77,13 +86,9 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
         return mounts;
     }
 
-    private Volume config() {
+    private Volume config(String configMap) {
         var files = new ProjectedVolumeSourceBuilder();
-        files.addNewSource()
-                .withNewConfigMap()
-                .withName(role == Role.MEMBER ? names.base() : names.brokers())
-                .endConfigMap()
-                .endSource();
+        files.addNewSource().withNewConfigMap().withName(configMap).endConfigMap().endSource();
         String users = spec.auth().usersSecret();
         if (role == Role.MEMBER && users != null) {
             files.addNewSource()

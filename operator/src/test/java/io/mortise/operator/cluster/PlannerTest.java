@@ -4,6 +4,7 @@ package io.mortise.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.mortise.operator.cluster.MemberPod.State;
 
 import org.junit.jupiter.api.Test;
@@ -11,13 +12,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * A pod is one letter: Ready, Started, Not started, Maintenance or Terminating, in lower case if it
  * is outdated, and a dot if it is missing. A member of the roster is Active, In sync, Behind or
- * Leaving. An empty roster means that no active node has answered.
+ * Leaving. An empty roster means that no active node has answered. Two further letters are pods
+ * that cannot be scheduled: Unschedulable, and Preferred, the only one without a required
+ * anti-affinity.
  */
 final class PlannerTest {
     private static final String WANTED = "new";
@@ -28,6 +32,10 @@ final class PlannerTest {
                     'S',
                     State.STARTED,
                     'N',
+                    State.NOT_STARTED,
+                    'U',
+                    State.NOT_STARTED,
+                    'P',
                     State.NOT_STARTED,
                     'M',
                     State.MAINTENANCE,
@@ -60,6 +68,12 @@ a corrected spec reaches a stuck pod   | 3 | rrn   | AIB   | Replace[id=2]
 also if no pod has ever started        | 3 | nnn   | ''    | Replace[id=2]
 a revision that does not start stays   | 3 | nnN   | ''    | Wait[phase=NoActiveNode
 the kubelet's report may be late       | 3 | rnR   | AIB   | Wait[phase=Updating
+the scheduler's reason is reported     | 3 | SUU   | ''    | Wait[phase=NoActiveNode, cause=. The pod of node 1 cannot be scheduled: no machine fits
+a relaxed anti-affinity spreads        | 3 | suP   | ''    | Replace[id=1]
+also to a started pod that repels      | 3 | sPP   | ''    | Replace[id=0]
+which is deleted only once             | 3 | tPP   | ''    | Wait[phase=NoActiveNode
+but not while a pod serves             | 3 | rsP   | ''    | Wait[phase=NoActiveNode
+another unschedulable revision stays   | 3 | ssU   | ''    | Wait[phase=NoActiveNode
 maintenance ends pod by pod            | 3 | mmS   | ''    | Replace[id=1]
 growing adds one pod                   | 5 | RRR   | AII   | Scale[replicas=4]
 the next waits for its admission       | 5 | RRRR  | AII   | Wait[phase=Scaling
@@ -126,7 +140,12 @@ or get their pods back                 | 5 | RRR   | AIIBB | Scale[replicas=5]
             if (state != null) {
                 byId.put(
                         id,
-                        new MemberPod(id, Character.isUpperCase(letter) ? WANTED : "old", state));
+                        new MemberPod(
+                                id,
+                                Character.isUpperCase(letter) ? WANTED : "old",
+                                state,
+                                letter == 'P' ? List.of() : List.of(new PodAffinityTerm()),
+                                "uUP".indexOf(letter) >= 0 ? "no machine fits" : null));
             }
         }
         var members = new TreeMap<Integer, Roster.State>();

@@ -61,6 +61,7 @@ final class ApiServer implements AutoCloseable {
                         "--token-auth-file=" + tokens,
                         "--authorization-mode=RBAC",
                         "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition",
+                        "--enable-admission-plugins=OwnerReferencesPermissionEnforcement",
                         "--service-account-issuer=https://127.0.0.1:" + port,
                         "--service-account-key-file=" + tls.certificate(),
                         "--service-account-signing-key-file=" + tls.key(),

@@ -31,6 +31,8 @@ import java.util.Map;
 final class OperatorTest {
     private static final String CORE = "/api/v1/namespaces/iot/";
     private static final String SETS = "/apis/apps/v1/namespaces/iot/statefulsets/";
+    private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/iot/deployments/";
+    private static final String CONFIG_SUFFIX = "-config-[0-9a-f]{10}";
     private static final String CLUSTERS =
             "/apis/mortise.io/v1alpha1/namespaces/iot/mortiseclusters/";
 
@@ -182,7 +184,7 @@ affinity:
         create("fixed", "image: {repository: mortise, tag: '1'}");
         assertThat(await("fixed", "Accepted")).startsWith("True");
         JsonNode set = api.get(SETS + "fixed-mortise").get("spec");
-        JsonNode config = api.get(CORE + "configmaps/fixed-mortise").get("data");
+        JsonNode config = api.get(configMap(SETS + "fixed-mortise")).get("data");
 
         assertThat(
                         change(
@@ -204,7 +206,7 @@ affinity:
                 .startsWith("False Refused")
                 .contains("securityContext.privileges");
         assertThat(api.get(SETS + "fixed-mortise").get("spec")).isEqualTo(set);
-        assertThat(api.get(CORE + "configmaps/fixed-mortise").get("data")).isEqualTo(config);
+        assertThat(api.get(configMap(SETS + "fixed-mortise")).get("data")).isEqualTo(config);
 
         assertThat(change("fixed", "{securityContext: null}")).startsWith("True");
         assertThat(api.get(SETS + "fixed-mortise").findValuesAsText("image"))
@@ -214,13 +216,19 @@ affinity:
     @Test
     void leavesOtherPeoplesObjectsAlone() throws Exception {
         JsonNode other =
-                api.create(CORE + "configmaps", "{\"metadata\": {\"name\": \"taken-mortise\"}}");
+                api.create(
+                        CORE + "services",
+                        Helm.YAML
+                                .readTree(
+                                        "{metadata: {name: taken-mortise}, spec: {clusterIP:"
+                                                + " None}}")
+                                .toString());
 
         create("taken", "image: {repository: mortise, tag: '1'}");
 
         assertThat(await("taken", "Accepted"))
-                .startsWith("False Refused: metadata.name: the ConfigMap taken-mortise exists");
-        assertThat(api.get(CORE + "configmaps/taken-mortise")).isEqualTo(other);
+                .startsWith("False Refused: metadata.name: the Service taken-mortise exists");
+        assertThat(api.get(CORE + "services/taken-mortise")).isEqualTo(other);
         assertThat(api.exists(CORE + "secrets/taken-mortise-key")).isFalse();
     }
 
@@ -235,10 +243,7 @@ affinity:
         }
 
         assertThat(change("typo", "image: {tag: latest}")).startsWith("True");
-        api.patch(
-                SETS + "typo-mortise/status",
-                "status: {observedGeneration: %s}"
-                        .formatted(api.get(SETS + "typo-mortise").at("/metadata/generation")));
+        markObserved(SETS + "typo-mortise");
 
         operator.await("the replacement", () -> !api.exists(CORE + "pods/typo-mortise-2"));
         operator.await(
@@ -246,6 +251,137 @@ affinity:
         assertThat(api.exists(CORE + "pods/typo-mortise-1"))
                 .as("while node 2 has not started")
                 .isTrue();
+    }
+
+    /** The test acts as the StatefulSet's controller and as the scheduler. */
+    @Test
+    void aRelaxedAntiAffinityReplacesAllPodsIfNoneServes() throws Exception {
+        create("small", "image: {repository: mortise, tag: '1'}");
+        assertThat(await("small", "Accepted")).startsWith("True");
+        String repelling = createPod("small-mortise", 0);
+        assertThat(change("small", "cluster: {antiAffinity: preferred}")).startsWith("True");
+        api.patch(
+                createPod("small-mortise", 2) + "/status",
+                "status: {conditions: [{type: PodScheduled, status: 'False', message: repelled}]}");
+        markObserved(SETS + "small-mortise");
+
+        operator.await("the replacement", () -> !api.exists(repelling));
+        operator.await(
+                "the cause",
+                () -> await("small", "Ready").endsWith("node 2 cannot be scheduled: repelled"));
+    }
+
+    @Test
+    void anOutdatedPodKeepsItsConfiguration() throws Exception {
+        create("slip", "image: {repository: mortise, tag: '1'}");
+        assertThat(await("slip", "Accepted")).startsWith("True");
+        String pod = createPod("slip-mortise", 0);
+        JsonNode original = api.get(configMap(pod));
+
+        assertThat(change("slip", "config: {logz: {}}")).startsWith("True");
+        String mistaken = configMap(SETS + "slip-mortise");
+        assertThat(api.get(mistaken).toString()).contains("logz");
+        assertThat(api.get(configMap(pod))).isEqualTo(original);
+
+        // Without an owner the pod is no member, so the cluster can stop while it remains.
+        api.patch(pod, "metadata: {ownerReferences: null}");
+        assertThat(change("slip", "{replicaCount: 0, config: {logz: null, logs: {}}}"))
+                .startsWith("True");
+        markObserved(DEPLOYMENTS + "slip-mortise-brokers");
+        operator.await("the deletion of the unused ConfigMap", () -> !api.exists(mistaken));
+        operator.await("the stop", () -> await("slip", "Ready").startsWith("False Stopped"));
+        assertThat(api.get(configMap(pod))).isEqualTo(original);
+        assertThat(api.exists(configMap(SETS + "slip-mortise"))).isTrue();
+    }
+
+    @Test
+    void anOutdatedPodOfTheChartKeepsItsConfiguration() throws Exception {
+        upgradeChart("{}");
+        String pod = createPod("chart-mortise", 0);
+        String original = configMap(pod);
+        JsonNode files = api.get(original).get("data");
+
+        upgradeChart("{logz: {}}");
+        String mistaken = configMap(SETS + "chart-mortise");
+        assertThat(api.get(mistaken).toString()).contains("logz");
+        assertThat(api.get(original).get("data")).isEqualTo(files);
+
+        upgradeChart("{logs: {}}");
+        assertThat(api.exists(mistaken)).isFalse();
+        assertThat(api.get(original).get("data")).isEqualTo(files);
+
+        api.delete(pod);
+        upgradeChart("{logs: {}}");
+        assertThat(api.exists(original)).isFalse();
+    }
+
+    /** The test acts as the garbage collector does for {@code --cascade=orphan}. */
+    @Test
+    void aRecreatedClusterAdoptsItsOrphans() throws Exception {
+        String spec = "{replicaCount: 0, image: {repository: mortise, tag: '1'}}";
+        create("again", spec);
+        assertThat(await("again", "Accepted")).startsWith("True");
+        // A refused spec keeps a concurrent pass from restoring the owner.
+        assertThat(change("again", "persistence: {size: 1Ti}")).startsWith("False Refused");
+        api.delete(CLUSTERS + "again");
+        List<String> orphans =
+                List.of(
+                        SETS + "again-mortise",
+                        DEPLOYMENTS + "again-mortise-brokers",
+                        configMap(SETS + "again-mortise"),
+                        configMap(DEPLOYMENTS + "again-mortise-brokers"),
+                        CORE + "services/again-mortise",
+                        CORE + "services/again-mortise-headless",
+                        "/apis/policy/v1/namespaces/iot/poddisruptionbudgets/again-mortise",
+                        "/apis/policy/v1/namespaces/iot/poddisruptionbudgets/again-mortise-brokers");
+        for (String orphan : orphans) {
+            api.patch(orphan, "metadata: {ownerReferences: null}");
+        }
+
+        create("again", spec);
+
+        assertThat(await("again", "Accepted")).startsWith("True");
+        for (String orphan : orphans) {
+            assertThat(api.get(orphan).at("/metadata/ownerReferences/0/uid"))
+                    .as(orphan)
+                    .isEqualTo(api.get(CLUSTERS + "again").at("/metadata/uid"));
+        }
+    }
+
+    private void upgradeChart(String config) throws Exception {
+        helm.run(
+                """
+                replicaCount: 3
+                cluster: {existingSecret: supplied}
+                brokers: {replicaCount: 1}
+                config: %s
+                """
+                        .formatted(config),
+                "upgrade",
+                "--install",
+                "chart",
+                Helm.CHART,
+                "--namespace=iot");
+    }
+
+    /** Creates a pod from a StatefulSet's present template, and returns its path. */
+    private String createPod(String set, int id) throws Exception {
+        api.create(CORE + "pods", InstalledOperator.memberPod(api.get(SETS + set), id).toString());
+        return CORE + "pods/" + set + "-" + id;
+    }
+
+    /** Returns the path of the ConfigMap that a pod or a workload's template mounts. */
+    private String configMap(String path) throws Exception {
+        return CORE
+                + "configmaps/"
+                + api.get(path).get("spec").findPath("configMap").get("name").asText();
+    }
+
+    private void markObserved(String workload) throws Exception {
+        api.patch(
+                workload + "/status",
+                "status: {observedGeneration: %s}"
+                        .formatted(api.get(workload).at("/metadata/generation")));
     }
 
     private void assertEqualToChart(String name, String values, int count) throws Exception {
@@ -263,7 +399,14 @@ affinity:
         String collection = InstalledOperator.collection(ofChart);
         ObjectNode copy = ofChart.deepCopy();
         copy.withObjectProperty("metadata").put("name", "of-the-chart");
-        JsonNode actual = api.get(collection + "/" + name);
+        String workload = name.replaceFirst(CONFIG_SUFFIX, "");
+        JsonNode actual =
+                api.get(
+                        workload.equals(name)
+                                ? collection + "/" + name
+                                : configMap(
+                                        (workload.endsWith("-brokers") ? DEPLOYMENTS : SETS)
+                                                + workload));
         // A second Service cannot have the node port, so this one is compared before the defaults.
         JsonNode asked = ofChart.findPath("nodePort");
         if (!asked.isMissingNode()) {
@@ -279,6 +422,12 @@ affinity:
     /** Drops what is allocated, what names the tool, and how the pods are replaced. */
     private static JsonNode comparable(JsonNode stored) throws Exception {
         ObjectNode object = stored.deepCopy();
+        for (JsonNode source : object.findValues("configMap")) {
+            ((ObjectNode) source)
+                    .put(
+                            "name",
+                            source.get("name").asText().replaceFirst(CONFIG_SUFFIX, "-config"));
+        }
         object.remove("status");
         object.withObjectProperty("metadata")
                 .retain("labels", "annotations")
@@ -293,6 +442,7 @@ affinity:
                         "app.kubernetes.io/managed-by",
                         "app.kubernetes.io/version",
                         "helm.sh/chart",
+                        "argocd.argoproj.io/sync-options",
                         "updateStrategy",
                         "paused",
                         "nodePort",

@@ -48,6 +48,37 @@
         </dependency>
     </dependencies>
 
+    <build>
+        <plugins>
+            <plugin>
+                <!-- Hadoop ships the doclets of its own build. They need JDK modules that the packaged run time lacks. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>strip-doclets</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <mkdir dir="${project.build.directory}/stripped"/>
+                                <zip destfile="${project.build.directory}/stripped/hadoop-client-api-${hadoop.version}.jar"
+                                     modificationtime="${project.build.outputTimestamp}">
+                                    <zipfileset src="${project.build.directory}/lib/hadoop-client-api-${hadoop.version}.jar"
+                                                excludes="org/apache/hadoop/classification/tools/**"/>
+                                </zip>
+                                <move file="${project.build.directory}/stripped/hadoop-client-api-${hadoop.version}.jar"
+                                      todir="${project.build.directory}/lib" overwrite="true" force="true"/>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+
     <profiles>
         <profile>
             <!-- A build without tests does not download Hadoop's servers. -->

@@ -3,6 +3,7 @@
 package io.mortise.tests.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -32,7 +33,8 @@ import java.util.TreeSet;
 
 /**
  * Applies a series of random manifests, and asks the broker after every changing request what each
- * user may do. No such state may allow what both the old and the new state deny.
+ * user may do. No such state may allow what both the old and the new state deny. The export of each
+ * result must be refused if it is cut off at any line.
  *
  * <p>Half of the applies fail after each change and are planned again. The others run to their end,
  * which shows the states that a later interruption would leave. The seed fixes the manifests, but
@@ -80,8 +82,19 @@ rules: [{principal: 'User:b-other@$T', pattern: a-orders}, {effect: deny, princi
                 }
                 assertThat(plan(api, next).changes()).isEmpty();
                 assertThat(Export.of(api, neighbour, "b-").toJson()).isEqualTo(outside);
+                assertEveryCutIsRefused(Export.of(api, tenant, withPrefix ? "a-" : "").toYaml());
                 previous = next;
             }
+        }
+    }
+
+    private static void assertEveryCutIsRefused(String export) {
+        Manifest.parse("export", export);
+        List<String> lines = export.lines().toList();
+        for (int count = 1; count < lines.size(); count++) {
+            String cut = String.join("\n", lines.subList(0, count)) + "\n";
+            assertThatThrownBy(() -> Manifest.parse("export", cut), "%s", cut)
+                    .hasMessageFindingMatch("is cut off|is empty");
         }
     }
 

@@ -156,6 +156,7 @@
         <aws-sdk.version>2.54.2</aws-sdk.version>
         <hivemq-client.version>1.3.0</hivemq-client.version>
         <spring-rabbit.version>4.1.3</spring-rabbit.version>
+        <openapi-diff.version>2.1.7</openapi-diff.version>
         <swagger-parser.version>2.1.36</swagger-parser.version>
         <pax-exam.version>4.14.0</pax-exam.version>
         <pax-url.version>2.6.17</pax-url.version>
@@ -1115,6 +1116,11 @@
                 <groupId>org.springframework.amqp</groupId>
                 <artifactId>spring-rabbit</artifactId>
                 <version>${spring-rabbit.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.openapitools.openapidiff</groupId>
+                <artifactId>openapi-diff-core</artifactId>
+                <version>${openapi-diff.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.swagger.parser.v3</groupId>

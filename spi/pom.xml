@@ -120,7 +120,7 @@ Bundle-SymbolicName: io.mortise.spi
                                 </configuration>
                             </execution>
                             <execution>
-                                <!-- Packages that are 0.x: reported only. -->
+                                <!-- Packages that are 0.x: reported only. CompatibilityTest fails if they change incompatibly. -->
                                 <id>unstable</id>
                                 <phase>verify</phase>
                                 <goals>

@@ -302,6 +302,15 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.openapitools.openapidiff</groupId>
+            <artifactId>openapi-diff-core</artifactId>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v2-converter</artifactId></exclusion>
+                <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
             <groupId>com.networknt</groupId>
             <artifactId>json-schema-validator</artifactId>
             <scope>test</scope>

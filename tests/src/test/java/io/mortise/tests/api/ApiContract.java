@@ -39,6 +39,10 @@ final class ApiContract {
         this.document = served;
         JsonNode strict = served.deepCopy();
         closeObjects(strict);
+        // An open enum must list all values of its own release.
+        for (JsonNode schema : strict.findParents("x-extensible-enum")) {
+            ((ObjectNode) schema).set("enum", schema.get("x-extensible-enum"));
+        }
         this.registry =
                 SchemaRegistry.withDefaultDialect(
                         Dialects.getOpenApi31(),

@@ -7,7 +7,7 @@ openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses. A request with an unknown field is refused.
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
@@ -1006,7 +1006,7 @@ paths:
                               description: For a dead letter, the last time that it was dead-lettered
                               required: [reason, queue, count, time]
                               properties:
-                                reason: {type: string, enum: [rejected, expired, maxlen, delivery_limit]}
+                                reason: {type: string, x-extensible-enum: [rejected, expired, maxlen, delivery_limit]}
                                 queue: {type: string}
                                 count: {type: integer, format: int64}
                                 time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
@@ -1711,7 +1711,7 @@ paths:
                         name: {type: string}
                         role:
                           type: [string, 'null']
-                          enum: [reader, operator, administrator, null]
+                          x-extensible-enum: [reader, operator, administrator, null]
                           description: Null if the user has no role, so that only its rules apply
                         signs: {type: boolean, description: 'True if the user has a signing secret, otherwise omitted'}
                         signsOnly: {type: boolean, description: 'True if the user has a signing secret but no password, otherwise omitted'}
@@ -2012,13 +2012,13 @@ paths:
                           properties:
                             id: {type: integer}
                             address: {type: string}
-                            role: {type: string, enum: [active, passive, opening, copying, unreachable]}
+                            role: {type: string, x-extensible-enum: [active, passive, opening, copying, unreachable]}
                             version: {type: [string, 'null']}
                             commitIndex: {type: integer, format: int64}
                             inSync: {type: boolean}
                             maxFeatureLevel: {type: [integer, 'null']}
                             directoryId: {type: string, description: 'The identity of the data directory, or empty before the founding'}
-                            membership: {type: string, enum: [joining, voter, leaving]}
+                            membership: {type: string, x-extensible-enum: [joining, voter, leaving]}
                             keys: {type: array, items: {type: string}, description: 'The fingerprints of the cluster keys, the presented one first'}
                       featureLevel: {type: integer}
                       toleratedFailures: {type: integer}
@@ -2417,7 +2417,7 @@ paths:
                 required: [store, state, reason, warnings, remoteBytes, uploadLagBytes, lastBackupTimestamp]
                 properties:
                   store: {type: [string, 'null']}
-                  state: {type: string, enum: [ready, unavailable, fenced]}
+                  state: {type: string, x-extensible-enum: [ready, unavailable, fenced]}
                   reason: {type: [string, 'null']}
                   warnings: {type: array, items: {type: string}}
                   remoteBytes: {type: integer, format: int64}
@@ -2595,7 +2595,7 @@ components:
       type: object
       required: [type, name, reason, by, created, expires]
       properties:
-        type: {type: string, enum: [client, user, address]}
+        type: {type: string, x-extensible-enum: [client, user, address]}
         name: {type: string}
         reason: {type: string}
         by: {type: [string, 'null'], description: 'The user who added the ban, or null if the client was flapping'}
@@ -2637,7 +2637,7 @@ components:
       properties:
         user: {type: string}
         tenant: {type: string}
-        role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
+        role: {type: [string, 'null'], x-extensible-enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
         owner: {type: boolean, description: 'True if the caller is the owner of the data directory, who has full access'}
         expires: {type: [integer, 'null'], format: int64, description: 'The time at which the session expires if it is not used, in milliseconds since the Unix epoch'}
     Topic:
@@ -2808,7 +2808,7 @@ components:
       type: object
       required: [kind, name, protocol, id, consumers, backlog]
       properties:
-        kind: {type: string, enum: [group, queue, subscriber, connector]}
+        kind: {type: string, x-extensible-enum: [group, queue, subscriber, connector]}
         name: {type: string}
         protocol: {type: [string, 'null']}
         id: {type: [string, 'null'], description: The connection id of a subscriber}
@@ -2960,18 +2960,18 @@ components:
         effect: {type: string, enum: [ALLOW, DENY]}
         principal: {type: string}
         host: {type: string}
-        resource: {type: string, enum: [TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, CONNECTOR, PLUGIN, USER, CLUSTER]}
-        patternType: {type: string, enum: [LITERAL, PREFIX, FILTER, REGEX]}
+        resource: {type: string, x-extensible-enum: [TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, CONNECTOR, PLUGIN, USER, CLUSTER]}
+        patternType: {type: string, x-extensible-enum: [LITERAL, PREFIX, FILTER, REGEX]}
         pattern: {type: string}
         operation:
           type: string
-          enum: [READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CONFIGURE, ALL]
-        role: {type: string, enum: [reader, operator, administrator], description: 'In the list of rules, the highest role of the user that includes this rule; otherwise omitted'}
+          x-extensible-enum: [READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CONFIGURE, ALL]
+        role: {type: string, x-extensible-enum: [reader, operator, administrator], description: 'In the list of rules, the highest role of the user that includes this rule; otherwise omitted'}
     ConnectorState:
       type: object
       required: [state, attempts, lastError, written, rejected, lastRejected, lag]
       properties:
-        state: {type: string, enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
+        state: {type: string, x-extensible-enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
         attempts: {type: integer, description: The number of starts since the last success}
         lastError: {type: string, description: "The last error, or a warning while the connector runs. Empty if there is none"}
         written: {type: integer, format: int64}
@@ -3060,7 +3060,7 @@ components:
       properties:
         plugin: {type: string}
         type: {type: string}
-        direction: {type: string, enum: [sink, source]}
+        direction: {type: string, x-extensible-enum: [sink, source]}
         description: {type: string}
         guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}
     Plugin:
@@ -3068,9 +3068,9 @@ components:
       required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note, pinned, availableVersion, replacedVersion]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [storage, remote, auth, tracing, connector, protocol, admin]}
+        kind: {type: string, x-extensible-enum: [storage, remote, auth, tracing, connector, protocol, admin]}
         version: {type: string}
-        state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
+        state: {type: string, x-extensible-enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
         licence: {type: string}
         capabilities: {type: array, items: {type: string}}
         bundle: {type: string}
@@ -3090,13 +3090,13 @@ components:
             properties:
               id: {type: integer}
               version: {type: [string, 'null']}
-              state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED, ABSENT, UNKNOWN]}
+              state: {type: string, x-extensible-enum: [INSTALLED, ACTIVE, STOPPED, FAILED, ABSENT, UNKNOWN]}
               reason: {type: [string, 'null']}
     PluginPlan:
       type: object
       required: [action, id, kind, version, installedVersion, licence, capabilities, newCapabilities, listeners, upgrade, usedBy]
       properties:
-        action: {type: string, enum: [install, upgrade, downgrade, same]}
+        action: {type: string, x-extensible-enum: [install, upgrade, downgrade, same]}
         id: {type: string}
         kind: {type: string}
         version: {type: string}

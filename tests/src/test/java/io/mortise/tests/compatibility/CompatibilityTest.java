@@ -1,0 +1,103 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Compares this build with the last release. CONTRIBUTING.md describes how to renew the baseline.
+ */
+final class CompatibilityTest {
+    private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
+    private static final Path BASELINES = ROOT.resolve("tests/src/test/baseline");
+    private static final Path OPENAPI =
+            ROOT.resolve("kernel/admin/src/main/resources/io/mortise/kernel/admin/openapi.yaml");
+
+    @Test
+    void onlyDocumentedCorrectionsBreakTheLastRelease(@TempDir Path folder) throws Exception {
+        String release = lastRelease();
+        Path baseline = BASELINES.resolve(release);
+        Map<String, Inventory> inventories = scan(folder);
+        if (Boolean.getBoolean("mortise.storeBaseline")) {
+            store(inventories, baseline);
+        }
+        assertThat(baseline).as("the baseline that .ci/fixture stores").isDirectory();
+
+        Path spi =
+                ROOT.resolve(
+                        "spi/baseline/io/mortise/mortise-spi/%1$s/mortise-spi-%1$s.jar"
+                                .formatted(release));
+        List<Break> breaks =
+                new ArrayList<>(
+                        SpiScanner.scan(ROOT.resolve("spi/target/classes"))
+                                .breaksSince(SpiScanner.scan(spi)));
+        breaks.addAll(
+                OpenApiComparison.breaks(
+                        Files.readString(baseline.resolve("openapi.yaml")),
+                        Files.readString(OPENAPI)));
+        for (var entry : inventories.entrySet()) {
+            breaks.addAll(
+                    entry.getValue()
+                            .breaksSince(
+                                    Inventory.parse(
+                                            Files.readString(baseline.resolve(entry.getKey())))));
+        }
+
+        Corrections corrections =
+                Corrections.parse(Files.readString(baseline.resolve("corrections.txt")));
+        String page = Files.readString(ROOT.resolve("docs/administration/upgrading.md"));
+        assertThat(corrections.problems(breaks, page, release))
+                .as("incompatible changes since %s; see Compatibility in CONTRIBUTING.md", release)
+                .isEmpty();
+    }
+
+    private static String lastRelease() throws IOException {
+        return Pattern.compile("<spi\\.baseline>([^<]+)<")
+                .matcher(Files.readString(ROOT.resolve("spi/pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    /** Returns the inventories by the names of their files. */
+    private static Map<String, Inventory> scan(Path folder) throws Exception {
+        try (var broker = new IdleBroker(folder.resolve("data"))) {
+            return Map.of(
+                    "commands.txt",
+                    CommandScanner.scan(ROOT),
+                    "settings.txt",
+                    SettingScanner.scan(ROOT, broker, folder),
+                    "metrics.txt",
+                    MetricScanner.scan(ROOT, broker));
+        }
+    }
+
+    /** Fails if the release has a baseline already. */
+    private static void store(Map<String, Inventory> inventories, Path baseline)
+            throws IOException {
+        Files.createDirectories(BASELINES);
+        Files.createDirectory(baseline);
+        for (var entry : inventories.entrySet()) {
+            Files.writeString(baseline.resolve(entry.getKey()), entry.getValue().toString());
+        }
+        Files.copy(OPENAPI, baseline.resolve("openapi.yaml"));
+        Files.writeString(
+                baseline.resolve("corrections.txt"),
+                """
+                # Incompatible changes that correct a wrong result of this release, one on each line:
+                # SUBJECT AS CompatibilityTest PRINTS IT | FIRST WORDS OF ITS ROW ON THE UPGRADING PAGE
+                """);
+    }
+}

@@ -156,6 +156,33 @@ record Document(
                 });
     }
 
+    /**
+     * Checks that no stray {@code ---} has separated this document from its tenant or prefix.
+     *
+     * @return this document, with a further reason not to prune if it has lost its prefix
+     */
+    Document after(Document previous, List<Problem> problems) {
+        if (!previous.sections.isEmpty() || sections.isEmpty()) {
+            return this;
+        }
+        if (previous.tenant != null && tenant == null) {
+            problems.add(separatedFrom("tenant"));
+        }
+        if (previous.prefix.isEmpty() || !prefix.isEmpty()) {
+            return this;
+        }
+        List<Problem> reasons =
+                Stream.concat(pruningProblems.stream(), Stream.of(separatedFrom("prefix")))
+                        .toList();
+        return new Document(place, tenant, prefix, reasons, sections, confined);
+    }
+
+    private Problem separatedFrom(String field) {
+        return place.problem(
+                "the %s before '---' does not apply to this document, and its own document has no sections: remove the '---', or that document"
+                        .formatted(field));
+    }
+
     List<Resource> resources(Kind kind) {
         return sections.getOrDefault(kind, List.of());
     }

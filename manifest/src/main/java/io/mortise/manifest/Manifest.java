@@ -63,8 +63,12 @@ public final class Manifest {
             throw new InvalidManifestException(new Problem(source, 0, "", "is empty"));
         }
         List<Problem> problems = new ArrayList<>();
-        List<Document> documents =
-                values.stream().map(it -> Document.read(source, it, problems)).toList();
+        List<Document> documents = new ArrayList<>();
+        for (Value value : values) {
+            Document document = Document.read(source, value, problems);
+            documents.add(
+                    documents.isEmpty() ? document : document.after(documents.getLast(), problems));
+        }
         InvalidManifestException.throwIfAny(problems);
         return new Manifest(documents);
     }

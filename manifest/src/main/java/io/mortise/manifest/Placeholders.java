@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  */
 final class Placeholders {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");
+
+    /** Also matches the syntax of PowerShell, Kubernetes and cmd.exe. */
+    private static final Pattern SECRET_VARIABLE =
+            Pattern.compile("(?:\\$env:|\\$\\(?|%(?=.*%))([A-Za-z_][A-Za-z0-9_]*)[)%]?");
+
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file|secret):");
     private static final Pattern TEMPLATE = Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}");
 
@@ -54,7 +59,7 @@ final class Placeholders {
     }
 
     private void checkSecret(Resource resource, String field) {
-        Matcher variable = VARIABLE.matcher(resource.text(field));
+        Matcher variable = SECRET_VARIABLE.matcher(resource.text(field).strip());
         if (!variable.matches()) {
             return;
         }
@@ -70,14 +75,15 @@ final class Placeholders {
     private void checkText(Kind kind, Resource resource, String field, String text) {
         boolean reference = REFERENCE.matcher(text).find();
         boolean decidesAccess = kind instanceof RuleKind || kind instanceof UserKind;
-        // Only the whole name counts, because MQTT topics such as $SYS/broker have this form.
+        boolean denies = resource.text("effect").equals("deny");
+        // Outside denials only the whole name counts, because MQTT topics can begin with $.
         Matcher variable =
                 VARIABLE.matcher(field.equals("principal") ? StoredRule.nameIn(text) : text);
         if (reference
                 || TEMPLATE.matcher(text).find()
+                || (denies && containsSetVariable(resource, text))
                 || (variable.matches() && isSet(resource, variable.group(1)))) {
-            boolean refused =
-                    (reference && decidesAccess) || resource.text("effect").equals("deny");
+            boolean refused = (reference && decidesAccess) || denies;
             (refused ? problems : warnings)
                     .add(
                             resource.problem(
@@ -85,6 +91,13 @@ final class Placeholders {
                                     "has a placeholder, which counts as plain text here: only"
                                         + " secrets can be references. Write the value itself"));
         }
+    }
+
+    private boolean containsSetVariable(Resource resource, String text) {
+        return VARIABLE.matcher(text)
+                .results()
+                .map(it -> it.group(1))
+                .anyMatch(it -> !it.equals("SYS") && isSet(resource, it));
     }
 
     private boolean isSet(Resource resource, String variable) {

@@ -85,6 +85,12 @@ final class Planner {
         return documents.stream().flatMap(it -> it.resources(kind).stream()).toList();
     }
 
+    /** Returns true if the document that declares a resource has a prefix. */
+    boolean isUnderPrefix(Kind kind, Resource resource) {
+        return documents.stream()
+                .anyMatch(it -> !it.prefix().isEmpty() && it.resources(kind).contains(resource));
+    }
+
     /** Returns true if a resource with this name is deleted unless it is declared. */
     boolean prunes(Kind kind, String name) {
         return pruning != Pruning.NONE && documents.stream().anyMatch(it -> it.covers(kind, name));

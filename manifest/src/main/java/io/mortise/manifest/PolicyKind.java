@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,13 @@ final class PolicyKind extends TopologyKind {
             JsonNode current = stored.get(policy.resource().name());
             if (readOnly) {
                 planner.refuse(policy.resource(), "", CONFINED);
+            } else if (hasUnsetPattern(planner, policy, current)) {
+                planner.refuse(
+                        policy.resource(),
+                        "pattern",
+                        "is empty, as if a template's value were unset, so the limits would delete"
+                                + " messages of all queues in the tenant. If you intend that, write"
+                                + " '.*'");
             } else if (current == null) {
                 warnOfShorterRetention(planner, policy.body(), MissingNode.getInstance());
                 create(planner, Stage.POLICIES, policy);
@@ -120,6 +129,19 @@ final class PolicyKind extends TopologyKind {
                 planner.add(Stage.DELETE_POLICIES, deletion(planner, name), delete(planner, name));
             }
         }
+    }
+
+    /** An empty pattern matches all names. It stays valid in the export of a whole tenant. */
+    private boolean hasUnsetPattern(
+            Planner planner, Planner.Validated policy, @Nullable JsonNode current) {
+        boolean widens =
+                current == null
+                        ? planner.isUnderPrefix(this, policy.resource())
+                        : !current.path("pattern").asText().isEmpty();
+        return widens
+                && policy.resource().text("pattern").isEmpty()
+                && isForQueues(policy.body())
+                && LIMITS.stream().anyMatch(policy.body().path("definition")::has);
     }
 
     /** Names the limits that are new or lower, or all if the policy may apply to other queues. */

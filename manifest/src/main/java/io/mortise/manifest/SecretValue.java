@@ -12,9 +12,14 @@ import java.util.regex.Pattern;
 final class SecretValue {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([a-z]+):([^{}]+)}");
 
-    /** Matches the syntax of shells and templates, and a reference inside other text. */
+    /**
+     * Matches the syntax of shells and templates, Go's text for an unset value, and a reference
+     * inside other text.
+     */
     private static final Pattern PLACEHOLDER =
-            Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}|.*\\$\\{[a-z]+:.*", Pattern.DOTALL);
+            Pattern.compile(
+                    "\\$\\{[^{}]*}|\\$?\\{\\{[^{}]*}}|<no value>|.*\\$\\{[a-z]+:.*",
+                    Pattern.DOTALL);
 
     private SecretValue() {}
 
@@ -23,7 +28,7 @@ final class SecretValue {
         if (text.isEmpty()) {
             return "must not be empty";
         }
-        return PLACEHOLDER.matcher(text).matches() && !REFERENCE.matcher(text).matches()
+        return PLACEHOLDER.matcher(text.strip()).matches() && !REFERENCE.matcher(text).matches()
                 ? "looks like a placeholder, and would become the secret itself. Write a reference"
                         + " such as ${env:NAME} as the whole value"
                 : null;

@@ -60,6 +60,30 @@ final class ManifestTest {
                 .containsExactly("default {'name':'" + name + "'}");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"<no value>", "${{ secrets.A }}", "${A} ", "{{ a }}\\n"})
+    void refusesATemplateAsAPassword(String text) {
+        assertThat(problems("users: [{name: a, password: \"" + text + "\"}]"))
+                .contains("looks like a placeholder");
+    }
+
+    @Test
+    void refusesSectionsThatAreSeparatedFromTheirTenant() {
+        assertThat(problems("tenant: acme\n---\nusers: []")).contains("the tenant before '---'");
+        assertThat(parse("tenant: acme\n---\ntenant: b\ntopics: [{name: t}]")).hasSize(1);
+        assertThat(parse("tenant: acme\ntopics: []\n---\ntopics: [{name: t}]")).hasSize(1);
+    }
+
+    @Test
+    void sectionsThatAreSeparatedFromTheirPrefixCannotPrune() {
+        assertThat(Manifest.parse("m", "prefix: a\n---\ntopics: []").pruningProblems())
+                .singleElement()
+                .asString()
+                .contains("the prefix before '---'");
+        assertThat(Manifest.parse("m", "prefix: a\n---\nprefix: b\ntopics: []").pruningProblems())
+                .isEmpty();
+    }
+
     @Test
     void byteOrderMarkAndCarriageReturnsChangeNeitherValuesNorLines() {
         assertThat(parse("\uFEFFtopics:\r\n  - name: a\r\n    partitions: 2\r\n"))

@@ -19,6 +19,12 @@ final class PlaceholdersTest {
                     """
                     users: [{name: a, password: $SET}]                                | 1 | 0
                     users: [{name: a, signingSecret: $SET}]                           | 1 | 0
+                    users: [{name: a, password: '$SET '}]                             | 1 | 0
+                    users: [{name: a, password: '$(SET)'}]                            | 1 | 0
+                    users: [{name: a, password: '$env:SET'}]                          | 1 | 0
+                    users: [{name: a, password: '%SET%'}]                             | 1 | 0
+                    rules: [{effect: deny, principal: 'User:a', pattern: '$SET/#'}]   | 1 | 0
+                    rules: [{effect: deny, principal: 'User:a', pattern: '$other/#'}] | 0 | 0
                     users: [{name: a, password: $hunter2}]                            | 0 | 1
                     users: [{name: a, password: a$SET}]                               | 0 | 0
                     users: [{name: a, password: '${env:SET}'}]                        | 0 | 0

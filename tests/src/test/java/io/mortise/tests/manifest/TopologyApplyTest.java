@@ -177,6 +177,19 @@ final class TopologyApplyTest extends TenantFixture {
     }
 
     @Test
+    void anUnsetPatternDoesNotExtendALimitToAllQueues() throws IOException {
+        String text = "policies: [{name: %s, pattern: '%s', definition: {max-length: 1}}]\n";
+        createTenant("unset-pattern", text.formatted("old", "^shop-"));
+
+        assertThat(run("apply", text.formatted("old", "")).exits(2).err())
+                .contains("pattern: is empty");
+        assertThat(run("apply", text.formatted("shop-p", "") + "prefix: shop-").exits(2).err())
+                .contains("pattern: is empty");
+        run("apply", text.formatted("old", ".*")).ok();
+        run("apply", text.formatted("exported", "")).ok();
+    }
+
+    @Test
     void planWarnsOfANewTenantThatIsNotDeclared() throws IOException {
         tenant = "DEFAULT";
         assertThat(run("diff", "topics: [{name: a}]").exits(1).err())

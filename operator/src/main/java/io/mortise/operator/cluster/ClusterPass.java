@@ -5,10 +5,12 @@ package io.mortise.operator.cluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.mortise.operator.status.InvalidField;
+import io.mortise.operator.status.UnsetFields;
 
 import java.io.IOException;
 import java.util.List;
@@ -74,6 +76,7 @@ final class ClusterPass {
         ClusterSpec spec = ClusterSpec.parse(resource.getSpec());
         SpecChecks.check(names, spec);
         FixedField.check(spec, members.annotations());
+        checkDroppedFields(spec);
         secrets.check(spec, members.template());
 
         var planner =
@@ -111,6 +114,32 @@ final class ClusterPass {
                     "BrokerNodesNotReady", "Waiting for the Deployment " + names.brokers());
         }
         return members.take(step);
+    }
+
+    /**
+     * Refuses a field without a value that would end a restriction of access, or reset a default of
+     * topics such as their retention.
+     */
+    private void checkDroppedFields(ClusterSpec spec) {
+        PodSpec installed = members.template();
+        List<String> tlsFields =
+                spec.listeners().keySet().stream()
+                        .filter(
+                                it ->
+                                        installed != null
+                                                && PodVolumes.secretName(
+                                                                installed, PodVolumes.tls(it))
+                                                        != null)
+                        .map(it -> "spec.listeners." + it + ".tlsSecret")
+                        .toList();
+        for (String field : UnsetFields.of(resource.getMetadata(), resource.getSpec())) {
+            if (tlsFields.contains(field)
+                    || field.startsWith("spec.config.topics.defaults.")
+                    || (field.equals("spec.externalService.loadBalancerSourceRanges")
+                            && owned.restrictsSources())) {
+                throw new InvalidField(field, UnsetFields.MESSAGE);
+            }
+        }
     }
 
     private String revision(ClusterSpec spec, Role role) {

@@ -3,6 +3,7 @@
 package io.mortise.operator.cluster;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The names and labels of a cluster's objects. They are those of a Helm release with the resource's
@@ -39,6 +40,11 @@ record Names(String namespace, String resource) {
     /** Returns the name of a role's StatefulSet or Deployment. */
     String workload(Role role) {
         return role == Role.MEMBER ? base() : brokers();
+    }
+
+    /** Returns true for a {@link ConfigFiles#configMapName}, and for the names of release 0.7.0. */
+    boolean isConfigMap(String name) {
+        return name.matches(Pattern.quote(base()) + "(-brokers)?(-config-[0-9a-f]{10})?");
     }
 
     String pod(int id) {

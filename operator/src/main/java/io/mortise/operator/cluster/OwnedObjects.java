@@ -77,7 +77,17 @@ record OwnedObjects(KubernetesClient client, Names names, OwnerReference owner) 
         }
     }
 
-    /** Deletes the ConfigMaps that are neither among the objects nor mounted by a pod. */
+    /** Returns true if the external Service exists and admits only some addresses. */
+    boolean restrictsSources() {
+        Service external =
+                client.services().inNamespace(names.namespace()).withName(names.external()).get();
+        return external != null && !external.getSpec().getLoadBalancerSourceRanges().isEmpty();
+    }
+
+    /**
+     * Deletes the ConfigMaps that are neither among the objects nor mounted by a pod. A user's copy
+     * has the same labels and owner, and is recognized by its name.
+     */
     void deleteUnusedConfigMaps(List<HasMetadata> objects) {
         var labels = Map.of(Names.MANAGED_BY, Names.OPERATOR, Names.INSTANCE, names.resource());
         Set<String> wanted =
@@ -93,6 +103,7 @@ record OwnedObjects(KubernetesClient client, Names names, OwnerReference owner) 
                         .list()
                         .getItems()
                         .stream()
+                        .filter(it -> names.isConfigMap(it.getMetadata().getName()))
                         .filter(it -> owns(it) && !wanted.contains(it.getMetadata().getName()))
                         .toList();
         if (outdated.isEmpty()) {

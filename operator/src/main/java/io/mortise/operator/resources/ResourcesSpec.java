@@ -2,20 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.resources;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.InvalidManifestException;
 import io.mortise.manifest.Manifest;
 import io.mortise.manifest.Pruning;
 import io.mortise.operator.resources.ResourcesStatus.FieldProblem;
+import io.mortise.operator.status.UnsetFields;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +32,13 @@ record ResourcesSpec(
     /** Each reference can cost a request to the API server in each pass. */
     static final int MAX_SECRET_REFERENCES = 500;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+    /**
+     * The fields of a section's items, except those whose stored values stay if they are omitted.
+     */
+    private static final Pattern RESET_IF_OMITTED =
+            Pattern.compile(
+                    "spec\\.\\w+\\[\\d+]\\.(?!(partitions|password|credential|signingSecret)$).+");
+
     private static final List<String> OWN_FIELDS = List.of("broker", "prune", "deleteData");
     private static final List<String> SECRET_FIELDS =
             List.of("password", "credential", "signingSecret");
@@ -80,9 +85,7 @@ record ResourcesSpec(
         if (json.path("deleteData").asBoolean() && !prunes(json)) {
             problems.add(new FieldProblem("spec.deleteData", "needs 'prune: true'"));
         }
-        if (prunes(json)) {
-            checkDroppedFields(resource, problems);
-        }
+        checkDroppedFields(resource, problems);
         checkNames(json, "spec", problems);
         sections(json)
                 .forEach(
@@ -145,29 +148,13 @@ record ResourcesSpec(
         return spec.path("deleteData").asBoolean() ? Pruning.DELETE_DATA : Pruning.KEEP_DATA;
     }
 
-    /**
-     * {@code kubectl apply} drops a field without a value, but keeps the file in an annotation.
-     * This finds the mistake in a new resource, for which {@link ScopeCheck} knows no earlier
-     * scope.
-     */
+    /** The defaults include the whole tenant, {@code effect: allow} and {@code operation: all}. */
     private static void checkDroppedFields(MortiseResources resource, List<FieldProblem> problems) {
-        JsonNode written;
-        try {
-            written =
-                    JSON.readTree(
-                            resource.getMetadata()
-                                    .getAnnotations()
-                                    .getOrDefault(LAST_APPLIED, "{}"));
-        } catch (JsonProcessingException notFromKubectl) {
-            return;
-        }
-        for (String field : List.of("tenant", "prefix")) {
-            if (written.path("spec").path(field).isNull() && !resource.getSpec().has(field)) {
-                problems.add(
-                        new FieldProblem(
-                                "spec." + field,
-                                "has no value in the applied file, so pruning would reach further"
-                                        + " than intended: give it one, or remove the field"));
+        for (String field : UnsetFields.of(resource.getMetadata(), resource.getSpec())) {
+            if (field.equals("spec.tenant")
+                    || (field.equals("spec.prefix") && prunes(resource.getSpec()))
+                    || RESET_IF_OMITTED.matcher(field).matches()) {
+                problems.add(new FieldProblem(field, UnsetFields.MESSAGE));
             }
         }
     }

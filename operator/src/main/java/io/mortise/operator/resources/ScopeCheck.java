@@ -63,9 +63,12 @@ record ScopeCheck(Hold hold, Scope scope) {
         } else if (prunes && overlaps.isEmpty() && !recorded.overlaps().isEmpty()) {
             hold = Hold.FORMER_OVERLAP;
         } else {
+            // A prefix that widens while pruning is off needs its confirmation when pruning
+            // resumes.
+            String confirmed = prefix.startsWith(recorded.prefix()) ? prefix : recorded.prefix();
             return new ScopeCheck(
                     Hold.NONE,
-                    new Scope(tenant, prefix, union(recorded.overlaps(), overlaps), null));
+                    new Scope(tenant, confirmed, union(recorded.overlaps(), overlaps), null));
         }
         ObjectMeta metadata = resource.getMetadata();
         String code =

@@ -210,6 +210,52 @@ final class ResourcesChecksTest {
                 .hasMessageStartingWith("spec.prefix: has no value");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {tenant: ~, users: []}                                   | spec.tenant
+                    rules: [{effect: ~, principal: 'User:a', pattern: t}]    | spec.rules[0].effect
+                    rules: [{operation: ~, principal: 'User:a', pattern: t}] | spec.rules[0].operation
+                    topics: [{name: t, configs: {retention.ms: ~,}}]         | spec.topics[0].configs.retention.ms
+                    """)
+    void refusesADroppedFieldWithoutPruning(String file, String field) {
+        assertThatThrownBy(() -> ResourcesSpec.parse(appliedByKubectl(file)))
+                .hasMessageStartingWith(field + ": has no value in the applied file");
+    }
+
+    @Test
+    void acceptsDroppedFieldsThatChangeNothing() throws IOException {
+        String file = "{prefix: ~, users: ~, x-a: [{b: ~,}], topics: [{partitions: ~, name: t}]}";
+
+        assertThat(ResourcesSpec.parse(appliedByKubectl(file)).users()).isEmpty();
+    }
+
+    /** Drops each {@code FIELD: ~,} and keeps the file in the annotation. */
+    private static MortiseResources appliedByKubectl(String file) throws IOException {
+        MortiseResources resource = resource("a", file.replaceAll("[\\w.]+: ~,", ""));
+        resource.getMetadata()
+                .getAnnotations()
+                .put(
+                        "kubectl.kubernetes.io/last-applied-configuration",
+                        "{\"spec\": " + new YAMLMapper().readTree(file) + "}");
+        return resource;
+    }
+
+    @Test
+    void switchingPruningOffAndOnConfirmsNothing() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");
+        pass(resource);
+        update(resource, "{}");
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+
+        update(resource, "{prune: true}");
+
+        assertThat(pass(resource)).isEqualTo(Hold.OTHER_PREFIX);
+    }
+
     @Test
     void scopeIsStoredInTheStatusBesideTheReport() throws IOException {
         var serialization = new KubernetesSerialization();

@@ -283,6 +283,11 @@ affinity:
         assertThat(api.get(mistaken).toString()).contains("logz");
         assertThat(api.get(configMap(pod))).isEqualTo(original);
 
+        api.create(
+                CORE + "configmaps",
+                "{\"metadata\": {\"name\": \"copy\", \"labels\": %s}}"
+                        .formatted(original.at("/metadata/labels")));
+
         // Without an owner the pod is no member, so the cluster can stop while it remains.
         api.patch(pod, "metadata: {ownerReferences: null}");
         assertThat(change("slip", "{replicaCount: 0, config: {logz: null, logs: {}}}"))
@@ -292,6 +297,33 @@ affinity:
         operator.await("the stop", () -> await("slip", "Ready").startsWith("False Stopped"));
         assertThat(api.get(configMap(pod))).isEqualTo(original);
         assertThat(api.exists(configMap(SETS + "slip-mortise"))).isTrue();
+        assertThat(api.exists(CORE + "configmaps/copy")).isTrue();
+    }
+
+    @Test
+    void aFieldWithoutAValueDoesNotOpenACluster() throws Exception {
+        create("unset", EVERY_FIELD);
+        assertThat(await("unset", "Accepted")).startsWith("True");
+
+        for (String spec :
+                List.of(
+                        "{\"listeners\": {\"devices\": {\"tlsSecret\": null,"
+                                + " \"clientCertificates\": false}}}",
+                        "{\"externalService\": {\"loadBalancerSourceRanges\": null}}",
+                        "{\"config\": {\"topics\": {\"defaults\": {\"retention.ms\": null}}}}")) {
+            api.patch(
+                    CLUSTERS + "unset",
+                    """
+                    metadata:
+                      annotations:
+                        kubectl.kubernetes.io/last-applied-configuration: '{"spec": %s}'
+                    spec: %s
+                    """
+                            .formatted(spec, spec));
+            assertThat(await("unset", "Accepted"))
+                    .startsWith("False Refused")
+                    .contains("has no value in the applied file");
+        }
     }
 
     @Test

@@ -314,6 +314,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-ingest</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-kernel-security</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -32,6 +32,7 @@
         <module>admin</module>
         <module>connectors</module>
         <module>remote</module>
+        <module>ingest</module>
         <module>broker</module>
     </modules>
 

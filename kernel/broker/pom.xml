@@ -33,6 +33,11 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-ingest</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-buffer</artifactId>
         </dependency>

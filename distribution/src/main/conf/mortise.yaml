@@ -119,6 +119,8 @@ remoteStorage:
 #  store: s3                         # or directory or hdfs; by default there is none. Configure its plugin below
 #  cycleSeconds: 600                 # the interval of backups, and of the deletion of unneeded objects
 #  backups: true
+#  flushMillis: 250                  # on a broker node: how long it collects the batches of topics with write.path=store
+#  fallbackBytesPerSecond: 4194304   # its rate for those topics while it cannot use the store
 
 # Where the broker keeps persistent sessions that are not in use. Sessions are always stored in internal logs as well,
 # from which this index is rebuilt.

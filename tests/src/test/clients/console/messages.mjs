@@ -184,6 +184,13 @@ export async function pauseTail() {
   assert.notDeepEqual(await values(), []);
 }
 
+export async function packedTopic(topic, value) {
+  await open(`topics/${topic}`);
+  await see(new RegExp(value));
+  await follow("Partitions");
+  await see(/^[1-9].*B$/, row("serving").getByRole("cell").nth(7));
+}
+
 export async function coldTopic(topic, value) {
   await open(`topics/${topic}`);
   await see(value);

@@ -31,6 +31,7 @@ export interface BrokerNode {
   ready: boolean | null;
   connections: number | null;
   relayedConnections: number | null;
+  remote?: string | null;
   sessions: number | null;
 }
 

@@ -46,6 +46,7 @@ function BrokerNodes({ nodes }: { nodes: BrokerNode[] }) {
           ["Connections", (it) => figure(it.connections), "number"],
           ["Relayed", (it) => figure(it.relayedConnections), "number"],
           ["Sessions", (it) => figure(it.sessions), "number"],
+          ["Object store", (it) => (it.remote ? <Text value={it.remote} /> : "–")],
           ["Version", (it) => <Text value={it.version} />, "minor"],
         ]}
       />

@@ -39,6 +39,7 @@ interface Details extends TopicRow {
     sizeBytes?: number;
     localBytes?: number;
     remoteBytes?: number;
+    packedBytes?: number;
   }[];
 }
 
@@ -248,6 +249,7 @@ function Partitions({ topic, changeable }: PartProps) {
           ["Size", (it) => known(it.sizeBytes, bytes), "number"],
           ["Local", (it) => known(it.localBytes, bytes), "number"],
           ["Remote", (it) => known(it.remoteBytes || undefined, bytes), "number"],
+          ["In packs", (it) => known(it.packedBytes || undefined, bytes), "number minor"],
         ]}
       />
     </Card>

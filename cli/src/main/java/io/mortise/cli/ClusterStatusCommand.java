@@ -120,5 +120,12 @@ final class ClusterStatusCommand extends BrokerCommand {
         }
         out().println();
         table.print(out());
+        for (JsonNode node : nodes) {
+            if (node.hasNonNull("remote")) {
+                out().printf(
+                                "object store of broker node %s: %s%n",
+                                text(node, "id"), text(node, "remote"));
+            }
+        }
     }
 }

@@ -64,6 +64,11 @@ final class LocalClusterCommand implements Callable<Integer> {
             description = "Adds broker nodes, which serve clients and store nothing (default: 0).")
     private int brokers;
 
+    @Option(
+            names = "--store",
+            description = "Gives the nodes an object store, in the subfolder 'store'.")
+    private boolean store;
+
     /** When each node that has ended is started again, by node id. */
     private final Map<Integer, Long> restartNanos = new HashMap<>();
 
@@ -93,7 +98,7 @@ final class LocalClusterCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
         try {
             for (LocalNode node : nodes) {
-                node.configure();
+                node.configure(store ? Files.createDirectories(folder.resolve("store")) : null);
             }
             print(
                     "Starting "

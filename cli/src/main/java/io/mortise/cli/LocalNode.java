@@ -77,7 +77,7 @@ final class LocalNode {
     }
 
     /** Writes the node's mortise.yaml, unless an earlier run has written the same ports. */
-    void configure() throws IOException {
+    void configure(@Nullable Path store) throws IOException {
         String peers =
                 IntStream.range(0, NODES)
                         .mapToObj(
@@ -91,6 +91,10 @@ final class LocalNode {
             if (!Files.readString(file).contains(peers)) {
                 throw CommandFailure.refused(
                         file + " has other ports; use the same --port as before, or another --dir");
+            }
+            if (store != null && !Files.readString(file).contains("remoteStorage")) {
+                throw CommandFailure.refused(
+                        file + " has no object store; omit --store, or use another --dir");
             }
             return;
         }
@@ -109,6 +113,11 @@ final class LocalNode {
                     .append("}\n");
         }
         text.append("  rocketmq: {port: ").append(port("rocketmq")).append("}\n");
+        if (store != null) {
+            text.append(
+                    "remoteStorage: {store: directory}\nplugins:\n  storage-directory: {path: '%s'}\n"
+                            .formatted(store.toString().replace("'", "''")));
+        }
         Files.writeString(file, text);
     }
 

@@ -42,6 +42,11 @@ final class RemoteCommands {
             out().println(
                             "not uploaded  "
                                     + StorageCommands.List.size(status.path("uploadLagBytes")));
+            if (status.path("packedBytes").asLong() > 0) {
+                out().println(
+                                "in packs      "
+                                        + StorageCommands.List.size(status.path("packedBytes")));
+            }
             out().println(
                             "last backup   "
                                     + (backup.isNumber()
@@ -70,10 +75,27 @@ final class RemoteCommands {
                                 + " store.")
         private boolean takeOver;
 
+        @Option(
+                names = "--skip-lost",
+                description =
+                        "Gives up the records of missing or damaged packs for good, so that readers"
+                                + " and uploads continue.")
+        private boolean skipLost;
+
         @Override
         void run(ControlClient broker) {
             JsonNode result =
-                    showWarning(broker.send("POST", "/remote/sync?takeOver=" + takeOver, null));
+                    showWarning(
+                            broker.send(
+                                    "POST",
+                                    "/remote/sync?takeOver="
+                                            + takeOver
+                                            + (skipLost ? "&skipLost=true" : ""),
+                                    null));
+            result.path("lost").forEach(it -> out().println("lost: " + it.asText()));
+            if (skipLost) {
+                out().println(text(result, "lostRecords") + " records were given up");
+            }
             out().println(
                             "the object store is up to date; "
                                     + text(result, "deletedObjects")

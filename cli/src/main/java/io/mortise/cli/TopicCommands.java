@@ -138,6 +138,14 @@ final class TopicCommands {
                                         text(it, "localBytes"),
                                         text(it, "remoteBytes")));
                 table.print(out());
+                long packed =
+                        partitions
+                                .valueStream()
+                                .mapToLong(it -> it.path("packedBytes").asLong())
+                                .sum();
+                if (packed > 0) {
+                    out().println(packed + " bytes are in packs");
+                }
                 out().println();
             }
         }

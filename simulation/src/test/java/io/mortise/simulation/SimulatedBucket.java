@@ -139,9 +139,7 @@ final class SimulatedBucket {
 
         Client(Metadata metadata, LogHost logs, FakeClock clock, Scheduler scheduler)
                 throws IOException {
-            var access = new RemoteAccess(metadata, clock, new TestMetrics(), () -> "no plugin");
-            access.store().attach(this, getClass().getClassLoader());
-            access.attach(defect.wrap(openTier(access.store(), clock, scheduler)));
+            RemoteAccess access = openAccess(metadata, clock, scheduler);
             logs.useRemote(access);
             if (!startsCopies) {
                 metadata.onChange(
@@ -159,6 +157,21 @@ final class SimulatedBucket {
                             CYCLE_NANOS,
                             4_000,
                             this);
+        }
+
+        /** Opens the store once more, as a broker node of this process does. */
+        RemoteAccess openAccess(Metadata metadata, FakeClock clock, Scheduler scheduler)
+                throws IOException {
+            var access =
+                    new RemoteAccess(
+                            metadata, clock, scheduler, new TestMetrics(), () -> "no plugin");
+            access.store().attach(this, getClass().getClassLoader());
+            access.attach(defect.wrap(openTier(access.store(), clock, scheduler)));
+            return access;
+        }
+
+        LogHost logs() {
+            return environment.logs();
         }
 
         void activate(boolean afterFailover) {

@@ -113,7 +113,7 @@ final class TieredNode {
         return result.join();
     }
 
-    private Topic topic(String name) {
+    Topic topic(String name) {
         return requireNonNull(life().topics.find(TenantId.DEFAULT, name));
     }
 
@@ -185,7 +185,8 @@ final class TieredNode {
         }
     }
 
-    private Map<Long, Integer> readAll(Partition log) throws IOException {
+    /** Returns the checksum of each batch by its base offset. */
+    Map<Long, Integer> readAll(Partition log) throws IOException {
         Map<Long, Integer> found = new TreeMap<>();
         for (long next = 0; next < log.highWatermark(); ) {
             var answer = new CompletableFuture<FetchedBatches>();

@@ -54,6 +54,14 @@ public interface Partition {
         return logStartOffset();
     }
 
+    /**
+     * Returns true if a read from an offset may need an object store. That holds below the local
+     * start offset, and for records that broker nodes have written to the store.
+     */
+    default boolean mayReadRemotely(long offset) {
+        return offset < localStartOffset();
+    }
+
     /** Returns the offset after the last record in an object store, or -1 if none is there. */
     default long remoteEndOffset() {
         return -1;

@@ -5,7 +5,7 @@
  * partitions and sessions. This package uses Netty's buffers, but not its channels.
  */
 @NullMarked
-@Version("0.2.9")
+@Version("0.2.10")
 @Export
 package io.mortise.spi.broker;
 

@@ -32,4 +32,7 @@ public interface StatelessProtocolContext extends ProtocolContext {
      * @param connected adds the handlers of the new channel, which uses the same event loop
      */
     void forward(Connection client, Principal principal, Consumer<Channel> connected);
+
+    /** Opens the stream for a client's appends, which ends with its connection. */
+    AppendStream openAppends(Connection client);
 }

@@ -100,7 +100,10 @@ final class ArchitectureTest {
             Map.of("plugins/connector-iceberg", "org.apache.iceberg.util.ThreadPools");
 
     private static final List<String> OPTIONAL_MODULES =
-            List.of("io.mortise.kernel.connector.", "io.mortise.kernel.remote.");
+            List.of(
+                    "io.mortise.kernel.connector.",
+                    "io.mortise.kernel.remote.",
+                    "io.mortise.kernel.ingest.");
 
     private static final int MAX_CLASS_CYCLE = 10;
 

@@ -8,14 +8,6 @@ import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.spi.testing.Seeds;
 import io.mortise.tests.cluster.History.Fault;
 import io.mortise.tests.cluster.NetworkFaults.Direction;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +19,12 @@ import java.util.Random;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Stock clients of all four protocols and a connector run while nodes are killed, suspended and cut
@@ -149,6 +147,39 @@ class ClusterFaultsTest {
                         Round.SUSPEND_BROKER_NODES,
                         Round.ISOLATE_ACTIVE,
                         Round.ISOLATE_BROKER_NODES));
+    }
+
+    @Test
+    @Tag("deep")
+    void topicsInTheStoreKeepEveryGuaranteeThroughFaults() throws Exception {
+        try (var postgres = new PostgresServer();
+                var minio = new MinioBucket(directory);
+                var cluster =
+                        new ClusterProcesses(
+                                directory, 3, FaultRun.BROKER_CONFIG + minio.config(2));
+                var run = new FaultRun(cluster)) {
+            List<Integer> writers = List.of(cluster.addBrokerNode(), cluster.addBrokerNode());
+            MinioBucket.awaitReady(cluster.start());
+            run.start(postgres, directory);
+            for (int id : writers) {
+                cluster.await("packs", () -> minio.packCount() > 2 * writers.size());
+                kill(id, "broker", cluster, run);
+                MinioBucket.awaitReady(cluster, writers.size());
+                kill(cluster.awaitInSync(), "active", cluster, run);
+                MinioBucket.awaitReady(cluster, writers.size());
+
+                run.beginBurst();
+                minio.kill();
+                Fault outage = run.recordFault("the kill of the store");
+                run.awaitPublishers(outage);
+                minio.restart();
+                run.awaitProgress(outage);
+                MinioBucket.awaitReady(cluster, writers.size());
+            }
+            run.stopAndCheck();
+            cluster.await("the end of the packs", () -> minio.packCount() == 0);
+            run.compareReplicas();
+        }
     }
 
     private void check(int size, List<Round> rounds) throws Exception {

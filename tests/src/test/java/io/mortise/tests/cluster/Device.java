@@ -13,6 +13,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,13 @@ final class Device implements AutoCloseable {
                             () -> "no message after " + payloads));
         } while (!payloads.getLast().equals(last));
         return payloads;
+    }
+
+    void leaveWithWill() {
+        client.disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send()
+                .join();
     }
 
     @Override

@@ -176,7 +176,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Starts a node without the section {@code cluster}. */
     EmbeddedBroker startAlone(int id) throws IOException, InterruptedException {
-        return run(id, configured(id, ""));
+        return run(id, alone(id));
+    }
+
+    EmbeddedBroker.Builder alone(int id) {
+        return configured(id, "");
     }
 
     private EmbeddedBroker run(int id, EmbeddedBroker.Builder builder)

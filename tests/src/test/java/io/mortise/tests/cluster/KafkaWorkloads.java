@@ -221,7 +221,8 @@ final class KafkaWorkloads {
     }
 
     private static ProducerRecord<String, String> record(String topic, int partition, Call call) {
-        return new ProducerRecord<>(topic, partition, "key-" + call.number(), call.value());
+        return new ProducerRecord<>(
+                topic, partition, "key-" + call.number() + call.padding(), call.value());
     }
 
     private KafkaProducer<String, String> newProducer(Map<String, ?> settings) {

@@ -95,6 +95,7 @@ final class MqttWorkloads {
             client.publishWith()
                     // A retained message has its own Topic Name, so that none replaces a lost one.
                     .topic(topic + "/" + (retain ? call.number() : 0))
+                    .contentType(call.padding())
                     .qos(qos)
                     .retain(retain)
                     .payload(call.value().getBytes(UTF_8))

@@ -40,6 +40,11 @@ final class Recorder {
             return valueOf(number);
         }
 
+        /** Returns a text with which every third record is large enough for a pack. */
+        String padding() {
+            return "-".repeat(number % 3 == 0 ? 1_024 : 1);
+        }
+
         void end(Outcome outcome) {
             end(outcome, NONE);
         }

@@ -70,7 +70,7 @@ class OptionalModulesTest {
                     Files.writeString(
                             folder.resolve("sink.json"),
 """
-{"topics": "orders", "connection.url": "jdbc:postgresql://127.0.0.1:%d/none"}
+{"topics": "orders", "insert.mode": "insert", "connection.url": "jdbc:postgresql://127.0.0.1:%d/none"}
 """
                                     .formatted(FreePorts.next()));
             broker.command(

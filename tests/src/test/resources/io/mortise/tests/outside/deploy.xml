@@ -181,6 +181,17 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>mortise-kernel-ingest</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/ingest/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/ingest/target/mortise-kernel-ingest-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>mortise-kernel-security</id>
                         <phase>validate</phase>
                         <goals>

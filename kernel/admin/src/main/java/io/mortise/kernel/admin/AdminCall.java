@@ -12,6 +12,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.admin.Administration.Request;
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -105,6 +106,18 @@ public final class AdminCall {
                     "the caller is not a user of the tenant " + tenant().name());
         }
         return principal;
+    }
+
+    /** Returns an audit entry for an effect that the request itself does not show. */
+    public Audit.Change change(String action, String resource) {
+        return new Audit.Change(
+                rights.caller().principal(),
+                rights.host(),
+                "http",
+                action,
+                resource,
+                Map.of(),
+                true);
     }
 
     /** See {@link Request#traceContext}. */

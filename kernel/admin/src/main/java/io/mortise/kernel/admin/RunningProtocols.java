@@ -39,7 +39,7 @@ public final class RunningProtocols {
     }
 
     /** Returns the protocol name that responses use for a plugin. */
-    static String name(String pluginId) {
+    public static String name(String pluginId) {
         return pluginId.startsWith(PREFIX) ? pluginId.substring(PREFIX.length()) : pluginId;
     }
 

@@ -249,6 +249,7 @@ public final class TopicRoutes {
             row.put("localStartOffset", partition.localStartOffset());
             row.put("remoteEndOffset", tier.info().remoteRoot().end());
             row.put("localBytes", tier.localBytes());
+            row.put("packedBytes", tier.packedBytes());
             row.put("remoteBytes", tier.info().remoteRoot().manifest().bytes());
             row.put("uploadLagBytes", tier.uploadLagBytes());
             row.put("generations", partition.generations());

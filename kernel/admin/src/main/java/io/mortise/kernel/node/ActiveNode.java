@@ -4,6 +4,7 @@ package io.mortise.kernel.node;
 
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.BackupRoutes;
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -40,6 +41,7 @@ public record ActiveNode(
         Transactions transactions,
         SessionRegistry sessions,
         BooleanSupplier recovered,
+        RunningProtocols protocols,
         AdminRouter admin,
         Consumer<TopicReaders> readers,
         BackupRoutes.Source backups,

@@ -26,7 +26,8 @@ public enum AlarmKind {
     REMOTE_UNAVAILABLE,
     REMOTE_FENCED,
     REMOTE_AHEAD,
-    REMOTE_BEHIND;
+    REMOTE_BEHIND,
+    WRITE_FALLBACK;
 
     /** Returns the name in the API and in metrics. */
     public String label() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
+import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginKind;
 
@@ -10,8 +11,8 @@ import java.util.Set;
 
 /**
  * An optional part of the kernel, which {@link java.util.ServiceLoader} creates anew for each
- * opening of a node. One thread calls the methods that apply to the node's role. A service
- * registers its close actions in {@link NodeCore#closings}.
+ * opening of a node. It gets the calls that apply to the node's role, and registers its close
+ * actions in {@link NodeCore#closings}.
  */
 public interface NodeService {
     /** Returns the position among the services. Lower ones start earlier and close later. */
@@ -30,4 +31,17 @@ public interface NodeService {
 
     /** Called when those plugins have started or failed. */
     default void started(ActiveNode node) {}
+
+    /**
+     * Called on the active node for each stream of a broker node, on the event loop of that stream.
+     *
+     * @param flush sends the current metadata and offsets
+     */
+    default void serve(int nodeId, NodeStream stream, Runnable flush) {}
+
+    /** Called on a broker node before it connects. */
+    default void openBrokerNode(BrokerNode node) {}
+
+    /** Called on a broker node for each of its streams, on their event loop. */
+    default void connected(NodeStream stream) {}
 }

@@ -2033,6 +2033,7 @@ paths:
                             ready: {type: [boolean, 'null']}
                             connections: {type: [integer, 'null'], description: The connections that the node serves itself}
                             relayedConnections: {type: [integer, 'null'], description: Its connections to the active node on behalf of clients}
+                            remote: {type: [string, 'null'], description: '`ready`, or why the node cannot use the object store'}
                             sessions: {type: [integer, 'null']}
                             endpoints:
                               type: array
@@ -2422,6 +2423,7 @@ paths:
                   warnings: {type: array, items: {type: string}}
                   remoteBytes: {type: integer, format: int64}
                   uploadLagBytes: {type: integer, format: int64}
+                  packedBytes: {type: integer, format: int64, description: The size of the records that are read from packs}
                   lastBackupTimestamp: {type: [integer, 'null'], format: int64}
                   graceEndTimestamp: {type: [integer, 'null'], format: int64, description: The time until which objects from before the last start or take-over are kept}
         default: {$ref: '#/components/responses/Refused'}
@@ -2434,6 +2436,7 @@ paths:
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
       parameters:
         - {name: takeOver, in: query, description: Ends this broker's fencing and fences the other one, schema: {type: boolean}}
+        - {name: skipLost, in: query, description: Gives up the records of missing or damaged packs, schema: {type: boolean}}
       responses:
         '200':
           description: OK
@@ -2444,6 +2447,8 @@ paths:
                 required: [deletedObjects]
                 properties:
                   deletedObjects: {type: integer, format: int64}
+                  lostRecords: {type: integer, format: int64, description: The number of records that `skipLost` has given up}
+                  lost: {type: array, items: {type: string}, description: The first 1000 ranges of their offsets}
                   warning: {type: string, description: Present while the alarm `remote-ahead` keeps older objects}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -2687,6 +2692,7 @@ components:
         localStartOffset: {type: integer, format: int64, description: Earlier records are read from the object store}
         remoteEndOffset: {type: integer, format: int64, description: The offset after the last uploaded record}
         localBytes: {type: integer, format: int64, description: The size on this node's disk}
+        packedBytes: {type: integer, format: int64, description: The size of the records that are read from packs}
         remoteBytes: {type: integer, format: int64, description: The size in the object store}
         uploadLagBytes: {type: integer, format: int64, description: The estimated size of the records that are not uploaded yet}
         generations:

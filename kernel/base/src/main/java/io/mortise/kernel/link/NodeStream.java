@@ -152,6 +152,11 @@ public final class NodeStream {
         handlers.put(signal.op(), (_, reply) -> handler.accept(reply));
     }
 
+    /** Refuses a kind of request until it gets a handler. */
+    public void refuse(Op op, Refusal why) {
+        handlers.put(op, (_, reply) -> reply.refuse(why));
+    }
+
     /** Returns true if the cluster's feature level allows a kind of request. Thread-safe. */
     public boolean supports(Op op) {
         return op.featureLevel() == Op.FIRST_LEVEL || op.featureLevel() <= featureLevel.getAsInt();

@@ -70,7 +70,14 @@ public enum Op {
     NUMBERED_OPEN(46, 9),
     CONFIRM_OPEN(47, 9),
     NUMBERED(48, 9),
-    ANSWERED(49, 9);
+    ANSWERED(49, 9),
+
+    // Appends of broker nodes, and packs.
+    APPEND(50, 10),
+    READ_STORED(51, 10),
+    STORE_STATE(52, 10),
+    STORE_PROBE(53, 10),
+    UPLOAD(54, 10);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

@@ -101,7 +101,8 @@ public final class Uplink {
                 });
     }
 
-    private void execute(Runnable task, Runnable ifStopped) {
+    /** Runs a task on the streams' event loop, or another one at once if that has ended. */
+    public void execute(Runnable task, Runnable ifStopped) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException _) {

@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 
@@ -82,5 +84,31 @@ public final class Wire {
                         .findFirst()
                         .orElse(Reason.INTERNAL_ERROR),
                 getText(in));
+    }
+
+    public static ByteBuf putSlice(ByteBuf out, ByteBuf bytes) {
+        return putRest(out.writeInt(bytes.readableBytes()), bytes);
+    }
+
+    public static ByteBuf getSlice(ByteBuf in) {
+        return in.readSlice(in.readInt());
+    }
+
+    public static <T> ByteBuf putNullable(
+            ByteBuf out, @Nullable T value, BiConsumer<ByteBuf, T> writer) {
+        out.writeBoolean(value != null);
+        if (value != null) {
+            writer.accept(out, value);
+        }
+        return out;
+    }
+
+    public static ByteBuf putPrincipal(ByteBuf out, Principal principal) {
+        return putText(putText(out, principal.tenant().name()), principal.name())
+                .writeBoolean(principal.anonymous());
+    }
+
+    public static Principal getPrincipal(ByteBuf in) {
+        return new Principal(new TenantId(getText(in)), getText(in), in.readBoolean());
     }
 }

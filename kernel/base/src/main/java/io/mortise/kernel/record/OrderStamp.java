@@ -56,7 +56,7 @@ public final class OrderStamp {
 
     /** Returns the stamp of rank 0 in the batch at {@code index}, or {@link #NONE}. */
     public static long ofBatch(ByteBuf batch, int index) {
-        if (!BatchFormat.brokerBuilt(batch, index)
+        if (!BatchStub.isBrokerBuilt(batch, index)
                 || BatchFormat.compression(batch, index) != 0
                 || BatchFormat.producerId(batch, index) >= 0) {
             return NONE;
@@ -118,6 +118,13 @@ public final class OrderStamp {
     /** Returns the stamp of rank 0 in the round that {@link #timestampDelta} has stored. */
     static long ofTimestampDelta(long baseTimestamp, long delta) {
         return ofMillis(baseTimestamp + delta) + (delta << RANK_BITS);
+    }
+
+    /** Sets the round of a batch without a producer, or of its stub, which begins at index 0. */
+    public static void restamp(ByteBuf batch, long stamp) {
+        batch.setShort(BatchFormat.PRODUCER_EPOCH, producerEpochField(stamp))
+                .setInt(BatchFormat.BASE_SEQUENCE, baseSequenceField(stamp));
+        batch.setInt(BatchFormat.CRC, BatchFormat.computeCrc(batch, 0, batch.readableBytes()));
     }
 
     static short producerEpochField(long stamp) {

@@ -23,6 +23,12 @@ public interface UnwatchedReads {
     /** See {@link Partition#read}. */
     void peek(long offset, int maxBytes, Visibility sees, Executor executor, ReadCallback callback);
 
+    /** Like {@link #peek}, but leaves each {@link BatchStub} as it is, and so needs no pack. */
+    default void peekStored(
+            long offset, int maxBytes, Visibility sees, Executor executor, ReadCallback callback) {
+        peek(offset, maxBytes, sees, executor, callback);
+    }
+
     /** Reads a partition's memory without counting as a client. */
     static @Nullable FetchedBatches readCached(
             Partition partition, long offset, int maxBytes, Visibility visibility) {

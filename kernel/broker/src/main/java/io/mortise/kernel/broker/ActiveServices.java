@@ -327,6 +327,7 @@ final class ActiveServices {
                         transactions,
                         sessions,
                         readiness::areSessionsReplayed,
+                        protocols,
                         admin,
                         readers::add,
                         this::backupSource,

@@ -27,6 +27,8 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.mirror.Mirrors;
+import io.mortise.kernel.node.AppendService;
+import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.Closings;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.PluginEnvironment;
@@ -203,7 +205,12 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             quotas);
             this.protocols =
                     new StatelessActivator(
-                            environment, broker, supervision, relay, settings.eventLoops());
+                            environment,
+                            broker,
+                            supervision,
+                            relay,
+                            core.services().find(AppendService.class),
+                            settings.eventLoops());
             this.console =
                     new ConsoleAccess(files, environment, security, listeners, runtime.config());
             this.admins =
@@ -219,6 +226,8 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             NodeParts.registerAuthenticators(core, security);
             plugins.register(protocols);
             plugins.register(admins);
+            var components = new BrokerNode(core, services, mirrors, sessions);
+            core.services().all().forEach(it -> it.openBrokerNode(components));
             closings.push(link::leave);
             link.start(this);
             var _ = admins.openControl(files.root(), plugins, closings);
@@ -238,6 +247,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         supervision.attach(stream);
         sessions.attach(stream, active.answer().term());
         QuotaReporter.start(stream, quotas);
+        core.services().all().forEach(it -> it.connected(stream));
         RemoteClients.serve(stream, listeners, scheduler::execute);
         relay.identify(active.answer().id());
         if (relayTerm != active.answer().term()) {
@@ -291,6 +301,9 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         }
         plugins.followDesiredStates(Set.of(PluginKind.ADMIN));
         ready = health().ready();
+        if (serving && core.config().remoteStorage().store() != null) {
+            plugins.followDesiredStates(NodeParts.storeKinds(core));
+        }
     }
 
     private @Nullable String findObstacle(List<String> authenticators) {

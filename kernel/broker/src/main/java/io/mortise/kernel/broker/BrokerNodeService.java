@@ -28,6 +28,7 @@ import io.mortise.kernel.listener.DedicatedLoop;
 import io.mortise.kernel.metadata.MetadataFeed;
 import io.mortise.kernel.mirror.MirrorSource;
 import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -36,6 +37,7 @@ import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.session.Borrower;
 import io.mortise.kernel.session.SessionLending;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.netty.channel.Channel;
 
@@ -271,6 +273,10 @@ final class BrokerNodeService implements AutoCloseable {
             sessions.attach(next, mirrors);
             RemoteSupervision.serve(next, requireNonNull(supervisor));
             QuotaLedger.serve(next, quotas);
+            next.refuse(
+                    Op.STORE_STATE,
+                    new Refusal(Reason.UNSUPPORTED, NodeServices.absence("ingest")));
+            node.services().all().forEach(it -> it.serve(lease.id(), next, mirrors::flush));
         }
 
         private void closeStream() {

@@ -6,6 +6,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.broker.ProtocolActivator.ActiveProtocol;
 import io.mortise.kernel.listener.ConnectionRelay;
 import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.HostedContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
@@ -14,6 +15,7 @@ import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.plugin.Definitions;
+import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.Connection;
@@ -42,6 +44,7 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
     private final StatelessBroker broker;
     private final ClientSupervision supervision;
     private final ConnectionRelay relay;
+    private final @Nullable AppendService appends;
     private final int loops;
     private final Set<String> served = ConcurrentHashMap.newKeySet();
 
@@ -50,7 +53,9 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
             StatelessBroker broker,
             ClientSupervision supervision,
             ConnectionRelay relay,
+            @Nullable AppendService appends,
             int loops) {
+        this.appends = appends;
         this.environment = environment;
         this.broker = broker;
         this.supervision = supervision;
@@ -145,6 +150,13 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
         @Override
         public void sync(Executor executor, Runnable task) {
             broker.link().uplink().sync(() -> executor.execute(task));
+        }
+
+        @Override
+        public AppendStream openAppends(Connection client) {
+            return appends == null
+                    ? AppendService.UNAVAILABLE
+                    : appends.openAppends(pluginId(), client);
         }
 
         @Override

@@ -49,7 +49,12 @@ public final class BrokerLeases {
             int sessions,
             List<Endpoint> endpoints) {}
 
-    /** A node as the admin API shows it. The last fields are null without a current report. */
+    /**
+     * A node as the admin API shows it. The last fields are null without a current report.
+     *
+     * @param remote {@code ready}, or why the node cannot use the object store; null if the cluster
+     *     has none
+     */
     public record Status(
             int id,
             String version,
@@ -57,10 +62,12 @@ public final class BrokerLeases {
             @Nullable Integer connections,
             @Nullable Integer relayedConnections,
             @Nullable Integer sessions,
-            List<Endpoint> endpoints) {}
+            List<Endpoint> endpoints,
+            @Nullable String remote) {}
 
     private final Metadata metadata;
     private final Map<Integer, Report> reports = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> stores = new ConcurrentSkipListMap<>();
 
     BrokerLeases(Metadata metadata) {
         this.metadata = metadata;
@@ -153,6 +160,11 @@ public final class BrokerLeases {
         reports.compute(id, (_, _) -> report);
     }
 
+    /** Sets the state of a node's object store, or removes it for null. */
+    public void reportStore(int id, @Nullable String state) {
+        stores.compute(id, (_, _) -> state);
+    }
+
     /** Returns the nodes that accept clients. */
     public List<Node> serving() {
         return reports.entrySet().stream()
@@ -165,9 +177,9 @@ public final class BrokerLeases {
         return all().stream().map(it -> status(it, reports.get(it.id))).toList();
     }
 
-    private static Status status(Lease lease, @Nullable Report report) {
+    private Status status(Lease lease, @Nullable Report report) {
         return report == null
-                ? new Status(lease.id, lease.version, null, null, null, null, List.of())
+                ? new Status(lease.id, lease.version, null, null, null, null, List.of(), null)
                 : new Status(
                         lease.id,
                         lease.version,
@@ -175,6 +187,7 @@ public final class BrokerLeases {
                         report.connections,
                         report.relayedConnections,
                         report.sessions,
-                        report.endpoints);
+                        report.endpoints,
+                        stores.get(lease.id));
     }
 }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.mirror;
 
 import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.record.StoredPrefix;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.netty.buffer.ByteBuf;
@@ -33,6 +34,15 @@ record Chunk(long from, long next, boolean unaborted, ByteBuf bytes) {
                         .toArray(ByteBuf[]::new);
         return new Chunk(
                 from, batches.nextOffset(), unaborted, Unpooled.wrappedUnmodifiableBuffer(parts));
+    }
+
+    /** Returns the part that a read of this size takes. The bodies of stubs count. */
+    Chunk limitedTo(int maxBytes) {
+        StoredPrefix prefix = StoredPrefix.ofRead(bytes, maxBytes);
+        return prefix.storedBytes() == bytes.readableBytes()
+                ? this
+                : new Chunk(
+                        from, prefix.nextOffset(), unaborted, bytes.slice(0, prefix.storedBytes()));
     }
 
     int encodedBytes() {

@@ -132,6 +132,28 @@ final class MirrorFrames {
         }
     }
 
+    /** Like {@link Read}, but the batches may be stubs, whose bodies count towards the limit. */
+    record ReadStored(Read range) implements PartitionRequest {
+        static ReadStored read(ByteBuf in) {
+            return new ReadStored(Read.read(in));
+        }
+
+        @Override
+        public PartitionKey partition() {
+            return range.partition();
+        }
+
+        @Override
+        public Op op() {
+            return Op.READ_STORED;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            range.write(out);
+        }
+    }
+
     /** The response to {@link Read}. */
     sealed interface ReadResult extends Body {
         static ReadResult read(ByteBuf in) {

@@ -17,6 +17,7 @@ import io.mortise.kernel.mirror.MirrorFrames.ReadResult;
 import io.mortise.kernel.mirror.MirrorFrames.Unreadable;
 import io.mortise.kernel.partition.callback.AdvanceListeners;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
+import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.LogId;
@@ -69,6 +70,10 @@ final class MirrorPartition implements Partition, Postings.Remote {
     private final Map<Long, Long> readableAfter = new ConcurrentHashMap<>();
     private volatile State state;
     private volatile boolean wasRead;
+
+    /** The end that the log had when this node last saw its topic packed. */
+    private volatile long packedEnd;
+
     private long readNanos;
 
     MirrorPartition(
@@ -99,6 +104,9 @@ final class MirrorPartition implements Partition, Postings.Remote {
             chunks.clear();
         }
         List<EpochEnd> epochs = earlierEpochs == null ? state.earlierEpochs : earlierEpochs;
+        if (TierSettings.isPacked(topic())) {
+            packedEnd = bounds.end();
+        }
         state = new State(bounds, epochs);
         listeners.signal();
         stamps.follow(bounds.firstPending());
@@ -142,6 +150,12 @@ final class MirrorPartition implements Partition, Postings.Remote {
     @Override
     public long localStartOffset() {
         return state.bounds.localStart();
+    }
+
+    /** A mirror does not know where stubs are, so this holds for all records of a packed topic. */
+    @Override
+    public boolean mayReadRemotely(long offset) {
+        return offset < Math.max(localStartOffset(), packedEnd) || TierSettings.isPacked(topic());
     }
 
     @Override
@@ -221,19 +235,48 @@ final class MirrorPartition implements Partition, Postings.Remote {
                 return;
             }
         }
-        laneAt(offset).call(read, (body, refusal) -> answered(read, body, refusal));
+        DirectReads direct = mirrors.direct;
+        if (direct == null || !TierSettings.isPacked(topic())) {
+            askActiveNode(read);
+            return;
+        }
+        direct.read(
+                this,
+                read,
+                found -> {
+                    if (found == null) {
+                        askActiveNode(read);
+                    } else {
+                        mirrors.uplink.execute(
+                                () -> answered(read, found), () -> askActiveNode(read));
+                    }
+                });
+    }
+
+    private void askActiveNode(Read read) {
+        laneAt(read.offset())
+                .call(
+                        read,
+                        (body, refusal) ->
+                                answered(
+                                        read,
+                                        refusal == null
+                                                ? ReadResult.read(body)
+                                                : new Unreadable(refusal, -1)));
     }
 
     private Uplink.Lane laneAt(long offset) {
-        return offset < localStartOffset() ? mirrors.slowReads : mirrors.reads;
+        return mayReadRemotely(offset) ? mirrors.slowReads : mirrors.reads;
     }
 
-    private void answered(Read read, ByteBuf body, @Nullable Refusal unanswered) {
-        ReadResult result =
-                unanswered == null ? ReadResult.read(body) : new Unreadable(unanswered, -1);
+    private void answered(Read read, ReadResult result) {
         switch (result) {
-            case Batches(Chunk chunk, List<AbortedTransaction> aborted) -> {
-                mirrors.add(this, chunk);
+            case Batches(Chunk found, List<AbortedTransaction> aborted) -> {
+                mirrors.add(this, found);
+                Chunk chunk =
+                        found.bytes().readableBytes() > read.maxBytes()
+                                ? found.limitedTo(read.maxBytes())
+                                : found;
                 for (ReadCallback callback : takeWaiting(read)) {
                     callback.completed(
                             MirroredBatches.of(

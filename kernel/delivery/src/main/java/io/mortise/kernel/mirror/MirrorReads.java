@@ -45,17 +45,25 @@ final class MirrorReads {
     private final DeliveryServices services;
     private final MirrorSource source;
     private final LoopTurn turn;
-    private final LogReader reader;
 
     MirrorReads(DeliveryServices services, MirrorSource source, LoopTurn turn) {
         this.services = services;
         this.source = source;
         this.turn = turn;
-        this.reader = new LogReader(turn, services.scheduler(), true);
     }
 
     void serve(NodeStream stream) {
-        stream.on(Op.READ, Read::read, withLog(this::read));
+        var whole = new LogReader(turn, services.scheduler(), true);
+        LogReader stored = new LogReader(turn, services.scheduler(), true).keepingStubs();
+        stream.on(
+                Op.READ,
+                Read::read,
+                this.<Read>withLog((log, it, reply) -> read(whole, log, it, reply)));
+        stream.on(
+                Op.READ_STORED,
+                MirrorFrames.ReadStored::read,
+                this.<MirrorFrames.ReadStored>withLog(
+                        (log, it, reply) -> read(stored, log, it.range(), reply)));
         stream.on(Op.FIND_OFFSET, FindOffset::read, withLog(this::findOffset));
         stream.on(Op.POSTINGS, FetchPostings::read, withLog(this::fetchPostings));
     }
@@ -98,7 +106,7 @@ final class MirrorReads {
                                                                 Unpooled.wrappedBuffer(block)))));
     }
 
-    private void read(Partition log, Read request, Reply reply) {
+    private void read(LogReader reader, Partition log, Read request, Reply reply) {
         long offset = request.offset();
         int maxBytes = request.maxBytes();
         Visibility sees = request.stable() ? Visibility.STABLE : Visibility.COMMITTED;
@@ -110,7 +118,7 @@ final class MirrorReads {
                                 reply,
                                 batches == null
                                         ? refused(log, offset, requireNonNull(refusal))
-                                        : found(log, offset, batches));
+                                        : found(log, offset, maxBytes, batches));
                     }
                 };
         FetchedBatches recent = reader.poll(log, offset, maxBytes, sees);
@@ -122,7 +130,8 @@ final class MirrorReads {
         }
     }
 
-    private static ReadResult found(Partition log, long offset, FetchedBatches batches) {
+    private static ReadResult found(
+            Partition log, long offset, int maxBytes, FetchedBatches batches) {
         List<AbortedTransaction> aborted = log.abortedTransactions(offset, batches.nextOffset());
         if (offset < log.logStartOffset()) {
             return refused(
@@ -132,7 +141,9 @@ final class MirrorReads {
                             Reason.OFFSET_OUT_OF_RANGE,
                             "the records were deleted during the read"));
         }
-        return new Batches(Chunk.of(log, offset, batches), aborted);
+        Chunk chunk = Chunk.of(log, offset, batches);
+        return new Batches(
+                log.mayReadRemotely(offset) ? chunk.limitedTo(maxBytes) : chunk, aborted);
     }
 
     private static ReadResult refused(Partition log, long offset, Refusal refusal) {

@@ -47,6 +47,12 @@ public final class Mirrors {
     /** The requests that may wait for an object store. */
     final Uplink.Lane slowReads;
 
+    final Uplink uplink;
+    private final Uplink.Lane stubReads;
+
+    /** Null if the node has no object store. */
+    volatile @Nullable DirectReads direct;
+
     private final DeliveryServices services;
     private final Consumer<Partition> opened;
     private final long maxCacheBytes;
@@ -67,6 +73,8 @@ public final class Mirrors {
             Metrics metrics) {
         this.services = services;
         this.opened = opened;
+        this.uplink = uplink;
+        this.stubReads = uplink.lane(16);
         this.maxCacheBytes = maxCacheBytes;
         this.reads = uplink.lane(16);
         this.slowReads = uplink.lane(8);
@@ -74,6 +82,11 @@ public final class Mirrors {
                 metrics.counter(
                         "mortise_mirror_received_bytes_total",
                         "Bytes of batches that a broker node has received");
+    }
+
+    /** Has the mirrors of packed topics read from an object store. */
+    public void use(MirrorStore store) {
+        direct = new DirectReads(store, stubReads, services.scheduler());
     }
 
     /** Applies the offsets that arrive on a stream. */

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.MessageBatches;
 import io.mortise.kernel.delivery.read.LogCursor;
 import io.mortise.kernel.record.BatchFormat;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Refusal;
@@ -109,6 +110,9 @@ public final class LogScan implements LogCursor.Reader {
         this.ofClients = sees == Visibility.STABLE;
         this.next = Math.max(from, partition.logStartOffset());
         this.end = cursor.end();
+        if (!ofClients) {
+            cursor.keepStubs(); // No state and no message of QoS 2 is in a pack.
+        }
     }
 
     /** Creates a scan of the visible batches of clients. Damaged ranges are skipped silently. */
@@ -178,7 +182,8 @@ public final class LogScan implements LogCursor.Reader {
         while (index < bytes.writerIndex()) {
             boolean wanted =
                     BatchFormat.brokerBuilt(bytes, index) != ofClients
-                            && messages.holds(bytes, index);
+                            && messages.holds(bytes, index)
+                            && !BatchStub.isStub(bytes, index);
             if (wanted && BatchFormat.compression(bytes, index) == 0) {
                 records.reset(bytes, index);
                 show(from);

@@ -5,6 +5,7 @@ package io.mortise.kernel.compaction;
 
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchRewriter;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -108,6 +109,9 @@ public final class BatchFilter {
         boolean mayGo = trail.advanceAndCheckDiscardable(batch, index);
         long end = BatchFormat.nextOffset(batch, index);
         emptyTransaction = control && mayGo && end <= terms.markersBelow() && !keepsTombstones();
+        if (BatchStub.isStub(batch, index)) {
+            return Outcome.SAME; // Its records are compacted after their upload.
+        }
         long horizon = BatchFormat.deleteHorizon(batch, index);
         boolean stays = end == terms.end() || terms.producers().holds(batch, index);
         if (BatchFormat.recordCount(batch, index) == 0) {

@@ -4,6 +4,7 @@
 package io.mortise.kernel.compaction;
 
 import io.mortise.kernel.record.BatchFormat;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -42,7 +43,9 @@ public final class KeyScan {
      */
     public boolean add(ByteBuf batch, int index) {
         boolean nothing =
-                trail.advanceAndCheckDiscardable(batch, index) || BatchFormat.control(batch, index);
+                trail.advanceAndCheckDiscardable(batch, index)
+                        || BatchFormat.control(batch, index)
+                        || BatchStub.isStub(batch, index);
         if (!nothing && !keysOf(batch, index)) {
             return false;
         }

@@ -20,6 +20,7 @@ import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.retention.RetentionHolds;
 import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.kernel.runtime.PluginResources;
@@ -47,7 +48,8 @@ import java.util.function.Consumer;
  * LogStateMachine} owns the state in memory, {@link LogControl} opens and closes the log, and the
  * others read, trim and compact it.
  */
-final class PartitionLog implements TransactionalPartition, ReclaimablePartition, UnwatchedReads {
+final class PartitionLog
+        implements TransactionalPartition, ReclaimablePartition, StubPartition, UnwatchedReads {
     private final PartitionInfo info;
     private final PartitionContext context;
     private final LeadershipListener leadership;
@@ -118,6 +120,11 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     @Override
     public long localStartOffset() {
         return state.localStartOffset();
+    }
+
+    @Override
+    public boolean mayReadRemotely(long offset) {
+        return offset < Math.max(localStartOffset(), info.stubEnd());
     }
 
     @Override
@@ -252,7 +259,29 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             return placement.refused(refusal);
         }
         state.append(batches, null, expectedLeaderEpoch, level, executor, callback, placement);
-        return count(placement, batches);
+        return count(placement, batches.readableBytes());
+    }
+
+    @Override
+    public boolean takesStubs() {
+        return info.tierSettings().packs() && tier.uploads();
+    }
+
+    @Override
+    public boolean appendStub(
+            ByteBuf stub,
+            Origin origin,
+            AckLevel level,
+            Executor executor,
+            AppendCallback callback,
+            Placement placement) {
+        Refusal refusal = AppendCheck.refusalOfStub(stub, origin, info.settings());
+        if (refusal == null) {
+            state.append(stub, null, -1, level, executor, callback, placement);
+        } else {
+            placement.refused(refusal);
+        }
+        return count(placement, BatchStub.wholeBytes(stub, 0));
     }
 
     @Override
@@ -283,7 +312,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
                 executor,
                 callback,
                 placement);
-        count(placement, batch);
+        count(placement, batch.readableBytes());
         return placement.result();
     }
 
@@ -309,7 +338,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         return state.producers();
     }
 
-    private boolean count(Placement placement, ByteBuf batches) {
+    private boolean count(Placement placement, int bytes) {
         Refusal refusal = placement.refusal();
         if (refusal != null) {
             context.metrics().refused(refusal.reason());
@@ -317,7 +346,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             context.metrics().duplicates.add(1);
         } else {
             context.metrics().appends.add(1);
-            context.metrics().appendedBytes.add(batches.readableBytes());
+            context.metrics().appendedBytes.add(bytes);
         }
         return refusal == null;
     }
@@ -349,7 +378,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
-        return state.peekCached(offset, maxBytes, visibility);
+        return reads.peekCached(offset, maxBytes, visibility);
     }
 
     @Override
@@ -367,6 +396,12 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     public void peek(
             long offset, int maxBytes, Visibility sees, Executor executor, ReadCallback callback) {
         reads.read(offset, maxBytes, sees, executor, callback);
+    }
+
+    @Override
+    public void peekStored(
+            long offset, int maxBytes, Visibility sees, Executor executor, ReadCallback callback) {
+        reads.readStored(offset, maxBytes, sees, executor, callback);
     }
 
     @Override

@@ -11,14 +11,18 @@ import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.lifecycle.LogControl;
+import io.mortise.kernel.partition.read.HeaderWalk;
 import io.mortise.kernel.partition.read.SliceBytes;
 import io.mortise.kernel.partition.retention.LocalRetention;
 import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchRewriter;
+import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.StoredPrefix;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogSlice;
@@ -29,6 +33,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /** A partition as the tasks of the object store use it. Thread-safe. */
 public final class TieredLog {
@@ -37,7 +42,7 @@ public final class TieredLog {
     /**
      * Batches to upload, which stand for the offsets from {@code from} to {@code to} (exclusive).
      */
-    public record Upload(long from, long to, ByteBuffer batches) {}
+    public record Upload(long from, long to, ByteBuffer batches, boolean hasStubs) {}
 
     private final LogStateMachine log;
     private final LogTrimming trimming;
@@ -172,7 +177,66 @@ public final class TieredLog {
     /** Returns the estimated size of the records that are not in the store. */
     public long unuploadedBytes() {
         RemoteRoot root = info().remoteRoot();
-        return localBytes(root.hasRecords() ? root.end() : 0, Long.MAX_VALUE);
+        return wholeBytes(root.hasRecords() ? root.end() : 0, Long.MAX_VALUE);
+    }
+
+    /** Returns the estimated size of a local range, with the bodies of its stubs. */
+    public long wholeBytes(long from, long to) {
+        return localBytes(from, to) + log.packedBytes(from, to);
+    }
+
+    /** Returns the size of the records that are read from packs. */
+    public long packedBytes() {
+        return log.packedBytes(0, Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the offset below which each cycle moves the records to objects, regardless of the
+     * local retention.
+     */
+    public long rewriteEnd() {
+        return info().tierSettings().packs()
+                ? stableEnd()
+                : Math.min(info().stubEnd(), stableEnd());
+    }
+
+    public boolean isOpen() {
+        return log.isOpen();
+    }
+
+    /** Returns true if a transaction that began below an offset is still open. */
+    public boolean hasOpenTransactionBelow(long offset) {
+        return Math.min(offset, log.highWatermark()) > log.lastStableOffset();
+    }
+
+    /** Visits each written stub that has not been uploaded, with its base offset. May block. */
+    public void forEachStub(ObjLongConsumer<BatchStub> visitor) throws IOException {
+        long end = Math.min(info().stubEnd(), log.writtenOffset());
+        for (long next = Math.max(log.localStartOffset(), info().remoteRoot().end());
+                next < end; ) {
+            try (LogSlice slice = requireOpen().read(next, end, READ_BYTES)) {
+                for (LogSlice.Part part : slice.parts()) {
+                    HeaderWalk.over(
+                            part,
+                            (batches, at) -> {
+                                if (BatchStub.isStub(batches, at)) {
+                                    visitor.accept(
+                                            BatchStub.read(batches, at),
+                                            BatchHeader.baseOffset(batches, at));
+                                }
+                            });
+                }
+                next = slice.sizeInBytes() == 0 ? end : slice.nextOffset();
+            }
+        }
+    }
+
+    private LogStorage requireOpen() throws IOException {
+        LogStorage open = log.storage();
+        if (open == null) {
+            throw new IOException(log.unavailable().message());
+        }
+        return open;
     }
 
     public long uploadLagBytes() {
@@ -199,12 +263,12 @@ public final class TieredLog {
      *
      * @param limit at most {@link #stableEnd}
      * @param maxBytes is exceeded only by the first batch
+     * @param maxWholeBytes the same, but counts the bodies of stubs
      */
-    public Upload readUpload(RemoteRoot root, long limit, int maxBytes) throws IOException {
-        LogStorage open = log.storage();
-        if (open == null) {
-            throw new IOException(log.unavailable().message());
-        }
+    public Upload readUpload(RemoteRoot root, long limit, int maxBytes, int maxWholeBytes)
+            throws IOException {
+        LogStorage open = requireOpen();
+        var fitting = new StoredPrefix(maxWholeBytes, Integer.MAX_VALUE);
         var transactions = new TransactionTracker(log.abortedTransactions(root.end(), limit));
         ByteBuf target = Unpooled.buffer(maxBytes);
         long next = root.end();
@@ -220,13 +284,18 @@ public final class TieredLog {
                 if (slice.nextOffset() <= next) {
                     throw new IOException("offset " + next + " is not written");
                 }
+                if (!fitting.extend(target)) {
+                    next = fitting.nextOffset();
+                    break;
+                }
                 next = slice.nextOffset();
             } catch (CorruptLogException e) {
                 context.damage().found(info().logId(), log.toString(), next, e);
                 throw e;
             }
         }
-        return new Upload(root.end(), next, target.nioBuffer());
+        return new Upload(
+                root.end(), next, target.nioBuffer(0, fitting.storedBytes()), fitting.hasStubs());
     }
 
     /**
@@ -248,15 +317,22 @@ public final class TieredLog {
             }
             if (transactions.advanceAndCheckDiscardable(batches, at)
                     && !BatchFormat.control(batches, at)) {
-                var rewriter = new BatchRewriter();
-                rewriter.begin(batches, at, BatchRewriter.NO_HORIZON);
-                target.writeBytes(rewriter.finish());
+                target.writeBytes(withoutRecords(batches, at));
             } else if (begin + at == target.writerIndex()) {
                 target.writerIndex(begin + at + size);
             } else {
                 target.writeBytes(batches, at, size);
             }
         }
+    }
+
+    private static ByteBuffer withoutRecords(ByteBuf batches, int at) {
+        if (BatchStub.isStub(batches, at)) {
+            return BatchStub.read(batches, at).withoutRecords(batches, at).nioBuffer();
+        }
+        var rewriter = new BatchRewriter();
+        rewriter.begin(batches, at, BatchRewriter.NO_HORIZON);
+        return rewriter.finish();
     }
 
     @Override

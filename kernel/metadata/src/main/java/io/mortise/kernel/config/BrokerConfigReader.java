@@ -83,7 +83,9 @@ public final class BrokerConfigReader {
             // An optional plugin runs only with settings.
             plugins.merge(
                     "storage-tiered",
-                    new PluginSection(Map.of("cacheBytes", "1GB"), root.where("remoteStorage")),
+                    new PluginSection(
+                            Map.of("cacheBytes", brokerNode ? "0" : "1GB"),
+                            root.where("remoteStorage")),
                     (given, implied) -> given.settings().isEmpty() ? implied : given);
         }
         Section state = root.section("state");

@@ -43,7 +43,12 @@ public enum FeatureLevel {
     TENANTS_GROUPS_AND_QUOTAS(8, 4),
 
     /** Broker nodes number their requests, so that a repeated one is applied once. */
-    NUMBERED_REQUESTS(9, 5);
+    NUMBERED_REQUESTS(9, 5),
+
+    /**
+     * Broker nodes append in frames and write packs. Topics have a write path, and logs have stubs.
+     */
+    PACKS(10, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -5,6 +5,8 @@ package io.mortise.kernel.topic;
 import io.mortise.kernel.metadata.GenerationEntry;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.partition.StubPartition;
+import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.kernel.tier.RemoteRoot;
@@ -23,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A topic that tracks its metadata entry and the partitions led by this node. Reads take no lock.
@@ -156,7 +159,22 @@ public final class BrokerTopic implements GenerationalTopic {
 
     @Override
     public TierSettings tierSettings() {
-        return settings.tier();
+        return settings.allowsPacks()
+                        && !internal()
+                        && RetentionMode.inForce(this) == RetentionMode.LIMITS
+                ? TierSettings.PACKS
+                : settings.tier();
+    }
+
+    /** Returns true if records of this topic are, or may at any moment be, only in packs. */
+    boolean usesPacks() {
+        return tierSettings().packs()
+                || IntStream.range(0, partitionCount())
+                        .mapToObj(this::partition)
+                        .anyMatch(
+                                it ->
+                                        it instanceof StubPartition
+                                                && TieredLog.of(it).info().needsPacks());
     }
 
     @Override

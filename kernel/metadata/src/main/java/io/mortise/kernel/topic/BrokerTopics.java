@@ -112,7 +112,13 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
             RandomGenerator random) {
         this.metadata = metadata;
         this.policy = policy;
-        this.decisions = new TopicDecisions(() -> this.policy, engines, nodeId, replicas);
+        this.decisions =
+                new TopicDecisions(
+                        () -> this.policy,
+                        engines,
+                        nodeId,
+                        replicas,
+                        new TierRules(engines, metadata::featureLevel, this::usesPacks));
         this.replicas = replicas;
         this.host = host;
         this.node = new LocalNode(nodeId);
@@ -275,6 +281,11 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     /** Like {@link #checkDeletionsWith}, for switching tiering off. */
     public void checkDiscardsWith(Function<Topic, CompletionStage<Void>> check) {
         discardCheck = check;
+    }
+
+    private boolean usesPacks(TopicId id) {
+        BrokerTopic topic = byId.get(id);
+        return topic != null && topic.usesPacks();
     }
 
     /** Lets topics be tiered while {@code obstacle} returns null, and not a reason. */

@@ -5,14 +5,17 @@ package io.mortise.kernel.topic;
 
 import static io.mortise.kernel.topic.TopicConfigKey.REMOTE_STORAGE_ENABLE;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TopicId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -20,9 +23,13 @@ import java.util.function.Supplier;
  */
 final class TierRules {
     private final EngineCatalog engines;
+    private final Supplier<FeatureLevel> level;
+    private final Predicate<TopicId> usesPacks;
     private volatile Supplier<@Nullable String> obstacle = () -> "the broker has no object store";
 
-    TierRules(EngineCatalog engines) {
+    TierRules(EngineCatalog engines, Supplier<FeatureLevel> level, Predicate<TopicId> usesPacks) {
+        this.level = level;
+        this.usesPacks = usesPacks;
         this.engines = engines;
     }
 
@@ -31,6 +38,32 @@ final class TierRules {
     }
 
     void checkCreation(TopicConfigs configs, String engine, boolean internal) {
+        checkTiering(configs, engine, internal);
+        checkWritePath(configs, engine);
+    }
+
+    private void checkWritePath(TopicConfigs configs, String engine) {
+        String path = configs.own().get(TopicConfigKey.WRITE_PATH.key);
+        if (path != null && !level.get().includes(FeatureLevel.PACKS)) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "write.path needs feature level "
+                            + FeatureLevel.PACKS.number()
+                            + ". First upgrade and start all nodes");
+        }
+        if ("store".equals(path) && !uploads(configs, engine)) {
+            throw TopicConfigKey.WRITE_PATH.refused(
+                    "store",
+                    "members, unless the topic has remote.storage.enable=true,"
+                            + " remote.log.copy.disable=false and an engine on disk");
+        }
+    }
+
+    private boolean uploads(TopicConfigs configs, String engine) {
+        return configs.tierSettings().uploads() && !isInMemory(engine);
+    }
+
+    private void checkTiering(TopicConfigs configs, String engine, boolean internal) {
         if (!asksForTiering(configs)) {
             return;
         }
@@ -47,8 +80,17 @@ final class TierRules {
 
     void checkChange(TopicEntry topic, TopicConfigs before, TopicConfigs after, String engine) {
         if (!asksForTiering(before) || isInMemory(engine)) {
-            checkCreation(after, engine, topic.internal());
+            checkTiering(after, engine, topic.internal());
         }
+        if (!uploads(after, engine)
+                && (before.tierSettings().uploads() || isInMemory(engine))
+                && usesPacks.test(topic.id())) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "topic '%s' must keep uploading while it has records in packs. First set write.path=members, and run 'mortise remote sync' until its packedBytes are 0"
+                            .formatted(topic.name()));
+        }
+        checkWritePath(after, engine);
         if (!topic.hasRemoteRecords()) {
             return;
         }

@@ -210,6 +210,11 @@ enum TopicConfigKey {
             "remote.storage.enable",
             "Whether records are uploaded to the broker's object store, and read from there after"
                     + " the local retention."),
+    WRITE_PATH(
+            "write.path",
+            List.of("members", "store"),
+            "Where broker nodes write new records. store: to the object store, which scales the"
+                    + " write rate and delays acknowledgements. It needs remote.storage.enable."),
     LOCAL_RETENTION_MS(
             "local.retention.ms",
             "-2",

@@ -108,7 +108,16 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
                         && "true".equals(own.get(TopicConfigKey.REMOTE_LOG_DELETE_ON_DISABLE.key)),
                 localRetention(TopicConfigKey.LOCAL_RETENTION_MS, TopicConfigKey.RETENTION_MS),
                 localRetention(
-                        TopicConfigKey.LOCAL_RETENTION_BYTES, TopicConfigKey.RETENTION_BYTES));
+                        TopicConfigKey.LOCAL_RETENTION_BYTES, TopicConfigKey.RETENTION_BYTES),
+                false);
+    }
+
+    /** Returns true if {@code write.path=store} is in force, and no other config rules it out. */
+    boolean allowsPacks() {
+        return inForce(TopicConfigKey.WRITE_PATH).equals("store")
+                && tierSettings().uploads()
+                && !inForce(TopicConfigKey.CLEANUP_POLICY).contains("compact")
+                && !inForce(TopicConfigKey.STORAGE_ENGINE).equals("memory");
     }
 
     /**

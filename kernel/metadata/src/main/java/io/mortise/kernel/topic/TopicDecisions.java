@@ -52,10 +52,14 @@ final class TopicDecisions {
     private final IntSupplier replicas;
 
     TopicDecisions(
-            Supplier<TopicPolicy> policy, EngineCatalog engines, int nodeId, IntSupplier replicas) {
+            Supplier<TopicPolicy> policy,
+            EngineCatalog engines,
+            int nodeId,
+            IntSupplier replicas,
+            TierRules tierRules) {
         this.policy = policy;
         this.engines = engines;
-        this.tierRules = new TierRules(engines);
+        this.tierRules = tierRules;
         this.leader = replicas.getAsInt() > 1 ? PartitionEntry.ACTIVE_NODE : nodeId;
         this.replicas = replicas;
     }

@@ -23,7 +23,8 @@ public record TopicSettings(
         boolean logAppendTime,
         Durability durability,
         String engine,
-        TierSettings tier) {
+        TierSettings tier,
+        boolean allowsPacks) {
     static TopicSettings parse(TopicConfigs configs) {
         return new TopicSettings(
                 Long.parseLong(configs.inForce(TopicConfigKey.RETENTION_MS)),
@@ -33,6 +34,7 @@ public record TopicSettings(
                 configs.inForce(TopicConfigKey.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime"),
                 TopicConfigKey.durability(configs.inForce(TopicConfigKey.DURABILITY)),
                 configs.inForce(TopicConfigKey.STORAGE_ENGINE),
-                configs.tierSettings());
+                configs.tierSettings(),
+                configs.allowsPacks());
     }
 }

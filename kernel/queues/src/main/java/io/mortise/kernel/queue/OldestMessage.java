@@ -57,7 +57,7 @@ final class OldestMessage<T> implements PickingReader.Picker {
                 }
             }
         }
-        if (oldest == null || partition == null || oldest.first() < partition.localStartOffset()) {
+        if (oldest == null || partition == null || partition.mayReadRemotely(oldest.first())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         var read = new OldestMessage<>(executor, partition, oldest.first(), mapper);

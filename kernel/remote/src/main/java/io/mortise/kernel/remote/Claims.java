@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.ForeignEpochs;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.PackEpochs;
 import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.metadata.RemoteGrace;
 import io.mortise.spi.Reason;
@@ -52,6 +53,7 @@ public final class Claims {
     private final Tasks tasks;
     private final RandomGenerator random;
     private final Clock clock;
+    private final PackAudit packs;
 
     /** The last claim that was committed, which a retry puts again unless it is {@link #held}. */
     private volatile @Nullable Claim unconfirmed;
@@ -74,6 +76,7 @@ public final class Claims {
         this.tasks = environment.tasks();
         this.random = environment.random();
         this.clock = environment.clock();
+        this.packs = new PackAudit(environment);
         this.graceDue = !environment.owner().isFailover();
     }
 
@@ -168,12 +171,15 @@ public final class Claims {
                                     + " with "
                                     + newest.getLast());
         }
-        if (newest.isEmpty() && (held != null || access.storedBytes() > 0)) {
+        if (newest.isEmpty() && (held != null || access.storedBytes() > 0 || packs.areNeeded())) {
             throw fence(
                     "the store lacks this broker's claim, so it is the wrong one or has been"
                             + " emptied");
         }
-        if (newest.isEmpty() && (hasObjects(StoreKeys.BACKUPS) || hasObjects(StoreKeys.LOGS))) {
+        if (newest.isEmpty()
+                && (hasObjects(StoreKeys.BACKUPS)
+                        || hasObjects(StoreKeys.LOGS)
+                        || hasObjects(StoreKeys.PACKS))) {
             throw fence("the store has the objects of another broker");
         }
         if (!access.store().isWritable()) {
@@ -240,14 +246,18 @@ public final class Claims {
     }
 
     /** Claims the store from another broker, if it has every object that this one needs. */
-    CompletionStage<?> takeOver() throws IOException {
+    CompletionStage<?> takeOver(boolean skipsLostPacks) throws IOException {
         MonitoredStore.Attachment attachment = access.store().attachment();
         List<String> own = RemoteClaims.of(access.metadata().image()).keys();
         boolean neverClaimed = own.isEmpty();
+        List<String> lostPacks = packs.findMissing();
         if (access.storedBytes() == 0
+                && !(packs.areNeeded() && lostPacks.isEmpty())
                 && !StoreKeys.anyMatch(access.store(), StoreKeys.EPOCHS, own::contains)
                 && (hasObjects(StoreKeys.LOGS)
-                        || (neverClaimed && hasObjects(StoreKeys.BACKUPS)))) {
+                        || (neverClaimed
+                                && (hasObjects(StoreKeys.BACKUPS)
+                                        || hasObjects(StoreKeys.PACKS))))) {
             throw new RefusedException(
                     Reason.IN_USE,
                     "the store has records and this broker has none there, so they would all be"
@@ -262,6 +272,13 @@ public final class Claims {
                     missing.getFirst()
                             + ". Restore with 'mortise backup restore --remote', or see what"
                             + " 'mortise remote rebuild' can recover");
+        }
+        if (!lostPacks.isEmpty() && !skipsLostPacks) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    lostPacks.getFirst()
+                            + ". Correct the store's settings, restore with 'mortise backup restore"
+                            + " --remote', or add --skip-lost to give those records up");
         }
         return takeOverUnchecked(attachment);
     }
@@ -332,16 +349,20 @@ public final class Claims {
         if (epoch == 1) { // The first claim finds an empty store.
             return List.of(next.toRecord(), ForeignEpochs.NONE.toRecord());
         }
+        MetadataRecord packGrace =
+                PackEpochs.of(image).withGrace(epoch, clock.wallMillis()).toRecord();
         if (epoch == next.takeOverEpoch()) {
             return List.of(
                     next.toRecord(),
                     RemoteGrace.NONE.restart(epoch, clock.wallMillis()).toRecord(),
+                    packGrace,
                     ForeignEpochs.afterTakeOver(image, epoch).toRecord());
         }
         return graceDue
                 ? List.of(
                         next.toRecord(),
-                        RemoteGrace.of(image).restart(epoch, clock.wallMillis()).toRecord())
+                        RemoteGrace.of(image).restart(epoch, clock.wallMillis()).toRecord(),
+                        packGrace)
                 : List.of(next.toRecord());
     }
 

@@ -121,7 +121,7 @@ final class ColdCompaction {
                 replaced();
             }
         }
-        return complete ? new TieredLog.Upload(from, next, kept.nioBuffer()) : null;
+        return complete ? new TieredLog.Upload(from, next, kept.nioBuffer(), false) : null;
     }
 
     private void collectKeys(ByteBuffer read) {

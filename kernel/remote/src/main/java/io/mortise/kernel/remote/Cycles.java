@@ -9,11 +9,6 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Schedules and runs the cycles. A cycle uploads what is due and claims a new epoch. While the
@@ -52,6 +50,7 @@ final class Cycles {
     private static final class Cycle {
         final Trigger trigger;
         final Tasks.Step opening;
+        final @Nullable LostRecords lost;
         final AtomicLong deleted = new AtomicLong();
         final CompletableFuture<Long> result = new CompletableFuture<>();
         boolean hasClaimed;
@@ -61,7 +60,8 @@ final class Cycles {
 
         @Nullable Throwable openingFailure;
 
-        Cycle(Trigger trigger, Tasks.Step opening) {
+        Cycle(Trigger trigger, Tasks.Step opening, @Nullable LostRecords lost) {
+            this.lost = lost;
             this.trigger = trigger;
             this.opening = opening;
         }
@@ -75,6 +75,7 @@ final class Cycles {
     private final Claims claims;
     private final Rounds rounds;
     private final GracePeriod grace;
+    private final PackDeletion packs;
     private final AtomicReference<@Nullable Cycle> requested = new AtomicReference<>();
     private final AtomicBoolean keepsObjects = new AtomicBoolean();
     private volatile boolean closed;
@@ -97,7 +98,9 @@ final class Cycles {
             Garbage garbage,
             Claims claims,
             Rounds rounds,
-            GracePeriod grace) {
+            GracePeriod grace,
+            PackDeletion packs) {
+        this.packs = packs;
         this.environment = environment;
         this.access = environment.access();
         this.clock = environment.clock();
@@ -113,15 +116,15 @@ final class Cycles {
     }
 
     /** Requests a cycle that ends the grace period. The result is the number of deleted objects. */
-    CompletionStage<Long> sync() {
-        return request(new Cycle(Trigger.SYNC, this::claimOrVerify));
+    CompletionStage<Long> sync(@Nullable LostRecords lost) {
+        return request(new Cycle(Trigger.SYNC, this::claimOrVerify, lost));
     }
 
     /**
      * Requests a cycle whose first step claims the store, while no upload or sweep is in progress.
      */
-    CompletionStage<Long> repair(Tasks.Step opening) {
-        return request(new Cycle(Trigger.REPAIR, opening));
+    CompletionStage<Long> repair(Tasks.Step opening, @Nullable LostRecords lost) {
+        return request(new Cycle(Trigger.REPAIR, opening, lost));
     }
 
     private CompletionStage<Long> request(Cycle cycle) {
@@ -155,7 +158,8 @@ final class Cycles {
         if (request == null && !lostClaim && clock.nanoTime() - startNanos < 0) {
             return Tasks.done();
         }
-        Cycle cycle = request == null ? new Cycle(Trigger.TIMER, this::claimOrVerify) : request;
+        Cycle cycle =
+                request == null ? new Cycle(Trigger.TIMER, this::claimOrVerify, null) : request;
         current = cycle;
         return tasks.inOrder(() -> open(cycle), () -> flushIfNeeded(cycle))
                 .exceptionally(
@@ -196,7 +200,10 @@ final class Cycles {
         }
         if (!garbage.isEmpty()
                 || grace.areSavedRootsDue()
+                || packs.isDue()
                 || backupVersion != environment.owner().backupVersion()) {
+            packs.mark();
+            rounds.skipLost(cycle.lost);
             rounds.requestFlush();
         } else {
             end(cycle, null);
@@ -218,6 +225,7 @@ final class Cycles {
             return Tasks.done();
         }
         cycle.awaitsRound = false;
+        rounds.skipLost(null);
         if (cause != null) {
             finish(cycle, cause);
             return Tasks.done();
@@ -269,7 +277,8 @@ final class Cycles {
         if (rounds.problem() == null) {
             access.store().clearOutages();
         }
-        return grace.sweepBySavedRoots(sweep);
+        return packs.sweep(sweep, claim)
+                .thenCompose(_ -> tasks.inOrder(() -> grace.sweepBySavedRoots(sweep)));
     }
 
     /**
@@ -312,13 +321,16 @@ final class Cycles {
                             .filter(TieredLog::isCompactedInStore)
                             .map(StoreKeys::ofLog)
                             .collect(Collectors.toSet());
-            new Sweep(access, claims.latest(), cycle.deleted).deleteWithoutNewBackup(compacted);
+            Claims.Claim latest = claims.latest();
+            var sweep = new Sweep(access, latest, cycle.deleted);
+            sweep.deleteWithoutNewBackup(compacted);
+            return packs.sweep(sweep, latest);
         }
         return Tasks.done();
     }
 
     private void end(Cycle cycle, @Nullable Throwable cause) {
-        String reason = cause == null ? null : Tasks.describe(cause);
+        String reason = cause == null ? null : describe(cause);
         failedToClaim = cause != null && !cycle.hasClaimed;
         if (cause == null) {
             retryNanos = 0;
@@ -358,7 +370,13 @@ final class Cycles {
                                 : problem + ". " + deleted + " objects were deleted nevertheless"));
     }
 
-    /** Returns why the last cycle has failed, or null. */
+    /** A backup that cannot read a pack gets only the refusal for clients, which does not name it. */
+private String describe(Throwable cause) {
+    String readFault = access.readFault();
+    return readFault != null && Stages.cause(cause) instanceof RefusedException refused && refused.refusal().reason() == Reason.REMOTE_UNAVAILABLE ? readFault : Tasks.describe(cause);
+}
+
+/** Returns why the last cycle has failed, or null. */
     @Nullable String failure() {
         return failure;
     }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.compaction.CompactionPoint;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.tier.RemoteRoot;
@@ -14,6 +15,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.tiered.RemoteLog;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +41,9 @@ final class PartitionTask {
      */
     private static final int TAIL_DIVISOR = 8;
 
+    /** The same margin for the memory of an upload of stubs. */
+    private static final int STUB_DIVISOR = 128;
+
     private interface Edit {
         RemoteLog.Revision write(RemoteLog remote, long epoch) throws IOException;
     }
@@ -49,6 +54,7 @@ final class PartitionTask {
     private final RemoteAccess access;
     private final Claims claims;
     private final Garbage garbage;
+    private final Rewrites rewrites;
 
     /** The local start that local retention asked for at the last check. */
     private long wantedLocalStart;
@@ -74,7 +80,13 @@ final class PartitionTask {
     /** The stable end at {@link #caughtUpNanos}. */
     private long milestone;
 
-    PartitionTask(TieredLog log, TierEnvironment environment, Claims claims, Garbage garbage) {
+    PartitionTask(
+            TieredLog log,
+            TierEnvironment environment,
+            Claims claims,
+            Garbage garbage,
+            Rewrites rewrites) {
+        this.rewrites = rewrites;
         this.log = log;
         this.id = log.info().logId();
         this.environment = environment;
@@ -82,6 +94,10 @@ final class PartitionTask {
         this.claims = claims;
         this.garbage = garbage;
         this.caughtUpNanos = environment.clock().nanoTime();
+    }
+
+    PartitionKey key() {
+        return new PartitionKey(id.topicId(), id.partition());
     }
 
     private RemoteRoot root() {
@@ -108,6 +124,7 @@ final class PartitionTask {
         checkDue = true;
         failures = 0;
         flushEnd = -1;
+        dueEnd = Math.max(dueEnd, log.rewriteEnd());
         if (!isRewrittenLocally() && log.unuploadedBytes() > objectBytes / TAIL_DIVISOR) {
             dueEnd = log.stableEnd();
         }
@@ -137,9 +154,28 @@ final class PartitionTask {
         long end = isRewrittenLocally() ? Math.min(dueEnd, stable) : stable;
         return log.uploads()
                         && from < end
-                        && (from < dueEnd || log.localBytes(from, end) >= objectBytes)
+                        && (from < dueEnd || log.wholeBytes(from, end) >= objectBytes)
                 ? end
                 : 0;
+    }
+
+    /** Returns true if the next upload may have stubs, which {@link Rewrites} limits. */
+    boolean hasStubs() {
+        return log.info().stubEnd() > root().end();
+    }
+
+    boolean isRewriteDue(int objectBytes) {
+        return hasStubs() && failures == 0 && uploadEnd(objectBytes) > 0;
+    }
+
+    /**
+     * Makes an upload due if it fills half an object, because other partitions are about to read
+     * the same packs.
+     */
+    void joinRewrites(int objectBytes) {
+        if (hasStubs() && log.wholeBytes(root().end(), log.rewriteEnd()) >= objectBytes / 2) {
+            dueEnd = Math.max(dueEnd, root().end() + 1);
+        }
     }
 
     /** Returns true if a visit would do something. Does no I/O. */
@@ -161,11 +197,20 @@ final class PartitionTask {
     /** Returns the memory that the next visit may use for an upload. */
     int uploadBytes(int objectBytes) {
         long bytes = log.localBytes(root().end(), Math.max(uploadEnd(objectBytes), root().end()));
-        return Math.clamp(bytes + objectBytes / TAIL_DIVISOR, 1, environment.uploadBytes());
+        return Math.clamp(
+                bytes + objectBytes / (hasStubs() ? STUB_DIVISOR : TAIL_DIVISOR),
+                1,
+                environment.uploadBytes());
     }
 
-    /** Applies retention and uploads once. The result never fails. */
-    CompletableFuture<Boolean> visit(int objectBytes, int maxBytes) {
+    /**
+     * Applies retention and uploads once. The result never fails.
+     *
+     * @param maxWholeBytes the limit of an upload with the bodies of its stubs
+     * @param lost null unless the operator has asked to give up lost packs
+     */
+    CompletableFuture<Boolean> visit(
+            int objectBytes, int maxBytes, int maxWholeBytes, @Nullable LostRecords lost) {
         return environment
                 .tasks()
                 .inOrder(
@@ -174,7 +219,12 @@ final class PartitionTask {
                         this::expire,
                         this::follow,
                         this::trim,
-                        () -> upload(objectBytes, maxBytes),
+                        () ->
+                                upload(
+                                        objectBytes,
+                                        maxBytes,
+                                        Math.max(maxBytes, maxWholeBytes),
+                                        lost),
                         this::confirm)
                 .handle(
                         (_, failure) -> {
@@ -234,7 +284,10 @@ final class PartitionTask {
         if (!discarded && next.hasRecords()) {
             return next.advanceLocalStart(log.lostLocalEnd());
         }
-        boolean staysLocal = log.info().settings().compact() != null && dueEnd <= next.start();
+        boolean staysLocal =
+                log.info().settings().compact() != null
+                        && dueEnd <= next.start()
+                        && !log.info().needsPacks();
         return staysLocal ? RemoteRoot.localOnlyAt(next.start()) : RemoteRoot.emptyAt(next.start());
     }
 
@@ -266,6 +319,10 @@ final class PartitionTask {
         long now = environment.clock().wallMillis();
         wantedLocalStart = log.uploads() ? log.local().wantedStart(now) : 0;
         dueEnd = Math.max(dueEnd, wantedLocalStart);
+        wantedLocalStart =
+                Math.max(
+                        wantedLocalStart,
+                        Math.min(log.rewriteEnd(), Math.max(dueEnd, root().end())));
         flushEnd = flushEnd < 0 ? dueEnd : flushEnd;
         // Retention needs no claim, which a full store may refuse.
         if (!access.store().isWritable()) {
@@ -303,7 +360,9 @@ final class PartitionTask {
                 : Tasks.done();
     }
 
-    private CompletionStage<?> upload(int objectBytes, int maxBytes) throws IOException {
+    private CompletionStage<?> upload(
+            int objectBytes, int maxBytes, int maxWholeBytes, @Nullable LostRecords lost)
+            throws IOException {
         int leaderEpoch = log.leaderEpoch();
         RemoteRoot root = root();
         long end = root.isLocalOnly() ? 0 : uploadEnd(objectBytes);
@@ -315,7 +374,66 @@ final class PartitionTask {
                 || (checkDue && uploadBytes(objectBytes) > 2 * maxBytes)) {
             return Tasks.done();
         }
-        return replace(root, leaderEpoch, log.readUpload(root, end, maxBytes));
+        TieredLog.Upload range = log.readUpload(root, end, maxBytes, maxWholeBytes);
+        return range.hasStubs()
+                ? rewrite(root, leaderEpoch, range, lost)
+                : replace(root, leaderEpoch, range);
+    }
+
+    private CompletionStage<?> rewrite(
+            RemoteRoot base, int leaderEpoch, TieredLog.Upload range, @Nullable LostRecords lost)
+            throws IOException {
+        Claims.Claim claim = claims.requireHeld();
+        var rewrite =
+                new Rewrite(
+                        key(),
+                        base.manifest(),
+                        base.start(),
+                        access.metadata().image().version(),
+                        claim.epoch(),
+                        range.from(),
+                        range.to(),
+                        Unpooled.wrappedBuffer(range.batches()));
+        return rewrites.submit(rewrite, lost != null)
+                .thenCompose(
+                        result ->
+                                environment
+                                        .tasks()
+                                        .inOrder(
+                                                () -> {
+                                                    requireObjects(
+                                                            base.withManifest(
+                                                                    result.revision().manifest(),
+                                                                    range.to()),
+                                                            range);
+                                                    return commit(
+                                                            claim,
+                                                            base,
+                                                            range.to(),
+                                                            leaderEpoch,
+                                                            result.revision());
+                                                })
+                                        .thenRun(
+                                                () -> {
+                                                    if (lost != null) {
+                                                        lost.add(log, result.lost());
+                                                    }
+                                                }))
+                .whenComplete(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                listAtNextSweep();
+                            }
+                        });
+    }
+
+    /**
+     * A manifest that another node has put into a different store would cut off the whole history.
+     */
+    private void requireObjects(RemoteRoot revised, TieredLog.Upload range) throws IOException {
+        if (access.open(id, revised).findMissing(range.from(), range.to()) != null) {
+            throw new IOException("the store lacks an object that has just been uploaded");
+        }
     }
 
     private CompletionStage<?> replace(RemoteRoot root, int leaderEpoch, TieredLog.Upload range)
@@ -342,6 +460,15 @@ final class PartitionTask {
             listAtNextSweep();
             throw e;
         }
+        return commit(claim, base, end, leaderEpoch, revision);
+    }
+
+    private CompletionStage<?> commit(
+            Claims.Claim claim,
+            RemoteRoot base,
+            long end,
+            int leaderEpoch,
+            RemoteLog.Revision revision) {
         return access.commit(
                         id,
                         (image, root) -> {

@@ -6,6 +6,7 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.core.RemoteLogs;
 import io.mortise.kernel.partition.settings.PartitionInfo;
@@ -14,13 +15,16 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.tiered.ObjectInspector;
 import io.mortise.spi.tiered.RemoteLog;
 import io.mortise.spi.tiered.Tier;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +44,10 @@ public final class RemoteAccess implements RemoteLogs {
 
     private record ReadFault(String message, long nanos) {}
 
+    final Tasks tasks;
+    final PackCache packCache;
+    final PackReader packs;
+
     private final Metadata metadata;
     private final Clock clock;
     private final MonitoredStore store;
@@ -53,11 +61,19 @@ public final class RemoteAccess implements RemoteLogs {
      *
      * @param absence explains why one of them is not attached
      */
-    public RemoteAccess(Metadata metadata, Clock clock, Metrics metrics, Supplier<String> absence) {
+    public RemoteAccess(
+            Metadata metadata,
+            Clock clock,
+            Scheduler scheduler,
+            Metrics metrics,
+            Supplier<String> absence) {
         this.metadata = metadata;
         this.clock = clock;
         this.absence = absence;
         this.store = new MonitoredStore(clock, metrics, absence);
+        this.tasks = new Tasks(scheduler);
+        this.packCache = new PackCache(clock);
+        this.packs = new PackReader(store, packCache, tasks);
     }
 
     public MonitoredStore store() {
@@ -89,6 +105,18 @@ public final class RemoteAccess implements RemoteLogs {
 
     RemoteLog open(String folder, RemoteRoot root) throws IOException {
         return tier().log(folder, root.manifest(), root.start(), metadata.image().version());
+    }
+
+    @Override
+    public ByteBuffer join(ByteBuf stored, boolean recent) throws IOException {
+        var batches = new JoinedBatches(stored);
+        packs.fill(List.of(batches), recent);
+        return batches.beforeLoss();
+    }
+
+    /** Returns the epoch of the newest committed claim, or 0. */
+    long newestEpoch() {
+        return Claims.epochOf(RemoteClaims.of(metadata.image()).keys());
     }
 
     ObjectInspector inspector() throws IOException {

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.RemoteClaims;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * Visits the tiered partitions that have work, several at a time, and then moves their local start
@@ -29,20 +33,27 @@ import java.util.concurrent.CompletionStage;
 final class Rounds {
     private static final int MAX_VISITS = 16;
 
+    /** A visit that waits for a rewrite needs little of this node, so this many count as one. */
+    private static final int REWRITES_PER_VISIT = 16;
+
     private final TierEnvironment environment;
     private final RemoteAccess access;
     private final Claims claims;
     private final Garbage garbage;
+    private final Rewrites rewrites;
     private final ColdCompactor compactor;
     private volatile Map<TieredLog, PartitionTask> partitions = Map.of();
     private volatile @Nullable String unshared;
+    private volatile @Nullable LostRecords lost;
+    private volatile boolean rewritesBehind;
     private int objectBytes = Integer.MAX_VALUE;
     private MonitoredStore.@Nullable Attachment attachment;
     private long nextCheckNanos;
     private boolean flushDue;
     private boolean worked;
 
-    Rounds(TierEnvironment environment, Claims claims, Garbage garbage) {
+    Rounds(TierEnvironment environment, Claims claims, Garbage garbage, Rewrites rewrites) {
+        this.rewrites = rewrites;
         this.environment = environment;
         this.access = environment.access();
         this.claims = claims;
@@ -78,6 +89,19 @@ final class Rounds {
         partitions = Map.of();
     }
 
+    /** Sets the receiver of the records that later rounds give up, or null to give up none. */
+    void skipLost(@Nullable LostRecords receiver) {
+        lost = receiver;
+    }
+
+    /**
+     * Returns true if uploads of stubs that succeed have been due for more than a cycle.
+     * Thread-safe.
+     */
+    boolean areRewritesBehind() {
+        return rewritesBehind;
+    }
+
     void requestFlush() {
         flushDue = true;
     }
@@ -106,22 +130,34 @@ final class Rounds {
             nextCheckNanos = now + environment.options().retentionNanos();
         }
         Map<TieredLog, PartitionTask> current = new LinkedHashMap<>();
-        var visits = new Visits();
+
         for (TieredLog log : environment.logs().tieredLogs()) {
             PartitionTask known = partitions.get(log);
             PartitionTask task =
-                    known == null ? new PartitionTask(log, environment, claims, garbage) : known;
+                    known == null
+                            ? new PartitionTask(log, environment, claims, garbage, rewrites)
+                            : known;
             current.put(log, task);
             if (flushDue) {
                 task.requestFlush(objectBytes);
             } else if (check) {
                 task.requestCheck();
             }
-            if (task.hasWork(objectBytes)) {
-                visits.waiting.add(task);
-                worked = true;
-            }
         }
+        if (current.values().stream().anyMatch(it -> it.isRewriteDue(objectBytes))) {
+            current.values().forEach(it -> it.joinRewrites(objectBytes));
+        }
+        var visits =
+                new Visits(
+                        current.values().stream().filter(it -> it.hasWork(objectBytes)).toList());
+        worked = !visits.waiting.isEmpty();
+        rewritesBehind =
+                visits.waiting.stream()
+                        .anyMatch(
+                                it ->
+                                        it.isRewriteDue(objectBytes)
+                                                && now - it.caughtUpNanos()
+                                                        > environment.cycleNanos());
         flushDue = false;
         partitions = current;
         return environment
@@ -139,21 +175,43 @@ final class Rounds {
     private final class Visits {
         final Deque<PartitionTask> waiting = new ArrayDeque<>();
         private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+        private final int maxWholeBytes;
         private int running;
         private long bytes;
 
+        Visits(List<PartitionTask> due) {
+            Map<Boolean, List<PartitionTask>> byStubs =
+                    due.stream()
+                            .collect(Collectors.partitioningBy(it -> it.isRewriteDue(objectBytes)));
+            List<PartitionTask> withStubs = requireNonNull(byStubs.get(true));
+            waiting.addAll(byStubs.get(false));
+            withStubs.stream()
+                    .sorted(Comparator.comparing(PartitionTask::key, Rewrite.PACK_ORDER))
+                    .forEach(waiting::add);
+            // Many partitions upload about one object each, so that one request has several.
+            this.maxWholeBytes =
+                    Math.clamp(
+                            objectBytes + objectBytes / 4L,
+                            environment.uploadBytes() / Math.max(1, withStubs.size()),
+                            environment.uploadBytes());
+        }
+
         synchronized CompletionStage<?> startMore() {
-            while (!waiting.isEmpty() && running < MAX_VISITS) {
+            while (!waiting.isEmpty() && running < MAX_VISITS * REWRITES_PER_VISIT) {
                 int needed = waiting.getFirst().uploadBytes(objectBytes);
                 if (bytes + needed > environment.uploadBytes()) {
                     break;
                 }
-                running++;
+                boolean rewrite = waiting.getFirst().isRewriteDue(objectBytes);
+                int weight = rewrite ? 1 : REWRITES_PER_VISIT;
+                running += weight;
                 bytes += needed;
                 var _ =
                         waiting.removeFirst()
-                                .visit(objectBytes, needed)
-                                .thenRunAsync(() -> ended(needed), environment.scheduler()::execute)
+                                .visit(objectBytes, needed, maxWholeBytes, lost)
+                                .thenRunAsync(
+                                        () -> ended(weight, needed),
+                                        environment.scheduler()::execute)
                                 .exceptionally(
                                         failure -> {
                                             finished.completeExceptionally(failure);
@@ -166,8 +224,8 @@ final class Rounds {
             return finished;
         }
 
-        private synchronized void ended(int released) {
-            running--;
+        private synchronized void ended(int weight, int released) {
+            running -= weight;
             bytes -= released;
             startMore();
         }

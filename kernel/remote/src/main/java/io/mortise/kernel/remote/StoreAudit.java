@@ -70,9 +70,9 @@ public final class StoreAudit {
         return all;
     }
 
-    /** Reads every object. */
-    Findings check() throws IOException {
-        List<String> problems = new ArrayList<>();
+    /** Reads every object of the logs, and adds their problems to known ones. */
+    Findings check(List<String> known) throws IOException {
+        List<String> problems = new ArrayList<>(known);
         var orphans = new AtomicLong();
         var unneeded = new Orphans(access, image);
         access.store()

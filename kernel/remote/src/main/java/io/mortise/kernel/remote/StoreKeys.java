@@ -6,6 +6,7 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.objects.ObjectStore;
@@ -30,6 +31,7 @@ public final class StoreKeys {
     static final String LOGS = "logs/";
     static final String EPOCHS = "epochs/";
     static final String ROOTS = "roots/";
+    static final String PACKS = "packs/";
 
     /** The epoch of a key that is not part of the layout. */
     static final long FOREIGN = Long.MAX_VALUE;
@@ -38,7 +40,7 @@ public final class StoreKeys {
     private static final String COMPLETE = "/complete-";
     private static final Pattern LOG_OR_CLAIM =
             Pattern.compile(
-                    "(?:epochs|roots|logs/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/\\d{1,9})/(\\d{1,18})-[0-9a-f]{16}");
+                    "(?:epochs|roots|packs|logs/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/\\d{1,9})/(\\d{1,18})-[0-9a-f]{16}");
     private static final Pattern BACKUP =
             Pattern.compile("backups/(\\d{1,18})/(?:complete|part)-[0-9a-f]{16}(?:-\\d+)?");
 
@@ -58,6 +60,10 @@ public final class StoreKeys {
 
     static String ofClaim(long epoch, long token) {
         return EPOCHS + String.format(Locale.ROOT, "%012d-%016x", epoch, token);
+    }
+
+    static String ofPack(PackId pack) {
+        return PACKS + pack.epoch() + "-" + HexFormat.of().toHexDigits(pack.token());
     }
 
     static long epoch(String key) {

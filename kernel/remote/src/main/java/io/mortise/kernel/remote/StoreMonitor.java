@@ -76,6 +76,7 @@ public final class StoreMonitor {
      * blocks.
      */
     public void probe() {
+        access.packCache.evict();
         boolean inDoubt = access.store().outage() != null || seenEpoch < Claims.epochOf(ownKeys());
         if (inDoubt || clock.nanoTime() - nextProbeNanos >= 0) {
             nextProbeNanos = clock.nanoTime() + PROBE_NANOS;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * Deletes the objects of earlier epochs that the roots of a claim do not need. Nothing else deletes
@@ -63,6 +64,15 @@ final class Sweep {
         if (grace.epoch() == 0 && candidates.prefixes().contains(StoreKeys.LOGS)) {
             delete(StoreKeys.ROOTS, this::isInEpochs);
         }
+    }
+
+    /** Deletes the packs whose epochs pass a test. */
+    void deletePacks(LongPredicate unneeded) throws IOException {
+        delete(
+                StoreKeys.PACKS,
+                key ->
+                        StoreKeys.epoch(key) != StoreKeys.FOREIGN
+                                && unneeded.test(StoreKeys.epoch(key)));
     }
 
     /** Deletes what was already unneeded at an earlier start, regardless of the grace period. */

@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -56,6 +62,39 @@ record Tasks(Scheduler scheduler) {
             once.run();
             return result.join();
         };
+    }
+
+    /** Does blocking work for one item. */
+    interface Action<T> {
+        void run(T item) throws IOException;
+    }
+
+    /**
+     * Runs an action for all items, some at a time, and waits for that. A failure skips the items
+     * that have not begun.
+     */
+    <T> void forEach(Collection<T> items, int parallel, Action<T> action) throws IOException {
+        Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
+        Supplier<Optional<IOException>> worker =
+                () -> {
+                    try {
+                        for (T item = waiting.poll(); item != null; item = waiting.poll()) {
+                            action.run(item);
+                        }
+                        return Optional.empty();
+                    } catch (IOException e) {
+                        waiting.clear();
+                        return Optional.of(e);
+                    }
+                };
+        List<Supplier<Optional<IOException>>> workers = new ArrayList<>(List.of(worker));
+        while (workers.size() < Math.min(parallel, items.size())) {
+            workers.add(fork(worker));
+        }
+        List<IOException> failures = workers.stream().flatMap(it -> it.get().stream()).toList();
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
     }
 
     private static CompletionStage<Boolean> run(Step step) {

@@ -45,6 +45,9 @@ public final class TierService implements AutoCloseable {
     private final NewerObjects newer;
     private final GracePeriod grace;
     private final Cycles cycles;
+    private final Rewrites rewrites;
+    private final PackAdmission admission;
+    private final PackDeletion packs;
     private volatile boolean closed;
 
     /** Starts the tasks, which wait until the broker has recovered its queues and sessions. */
@@ -54,10 +57,13 @@ public final class TierService implements AutoCloseable {
         this.clock = environment.clock();
         this.tasks = environment.tasks();
         this.claims = new Claims(environment);
-        this.rounds = new Rounds(environment, claims, garbage);
+        this.rewrites = new Rewrites(environment, garbage);
+        this.admission = new PackAdmission(environment, claims);
+        this.packs = new PackDeletion(environment, admission);
+        this.rounds = new Rounds(environment, claims, garbage, rewrites);
         this.newer = new NewerObjects(environment);
         this.grace = new GracePeriod(environment, claims, newer);
-        this.cycles = new Cycles(environment, garbage, claims, rounds, grace);
+        this.cycles = new Cycles(environment, garbage, claims, rounds, grace, packs);
         this.deletions = access.metadata().onChange(new Deletions());
         environment.scheduler().execute(this::tick);
     }
@@ -123,8 +129,31 @@ public final class TierService implements AutoCloseable {
      * @return the number of deleted objects
      */
     public CompletionStage<Long> sync(boolean takeOver) {
+        return sync(takeOver, null);
+    }
+
+    /**
+     * Like {@link #sync(boolean)}. With {@code lost}, it gives up the records of missing or damaged
+     * packs.
+     */
+    public CompletionStage<Long> sync(boolean takeOver, @Nullable LostRecords lost) {
         requireReady();
-        return takeOver ? cycles.repair(claims::takeOver) : cycles.sync();
+        return takeOver
+                ? cycles.repair(() -> claims.takeOver(lost != null), lost)
+                : cycles.sync(lost);
+    }
+
+    public PackAdmission packAdmission() {
+        return admission;
+    }
+
+    public Rewrites rewrites() {
+        return rewrites;
+    }
+
+    /** Returns true if broker nodes write packs faster than those are rewritten. */
+    public boolean areRewritesBehind() {
+        return rounds.areRewritesBehind();
     }
 
     private void requireReady() {
@@ -138,7 +167,8 @@ public final class TierService implements AutoCloseable {
     /** Reads all objects, while sweeps keep them. Blocks. */
     public StoreAudit.Findings check() {
         try (Registration _ = cycles.keepObjects()) {
-            return new StoreAudit(access, access.metadata().image()).check();
+            return new StoreAudit(access, access.metadata().image())
+                    .check(new PackAudit(environment).findMissing());
         } catch (IOException e) {
             throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
         }
@@ -160,7 +190,7 @@ public final class TierService implements AutoCloseable {
                             rounds.forgetPartitions();
                             return rebuild.apply().thenRun(() -> applied.complete(true));
                         };
-                cycles.repair(apply)
+                cycles.repair(apply, null)
                         .whenComplete(
                                 (_, failure) -> {
                                     if (failure != null) {
@@ -199,7 +229,11 @@ public final class TierService implements AutoCloseable {
     /** Returns why a cycle, an upload or the local deletion does not proceed, or null. */
     @Nullable String problem() {
         return Stream.<@Nullable String>of(
-                        cycles.failure(), rounds.problem(), rounds.unshared(), grace.alarm())
+                        cycles.failure(),
+                        rounds.problem(),
+                        rounds.unshared(),
+                        grace.alarm(),
+                        packs.lateObstacle())
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -211,6 +245,10 @@ public final class TierService implements AutoCloseable {
 
     /** Names what is two cycles late, or returns null. */
     @Nullable String lateness() {
+        String keepsPacks = packs.lateObstacle();
+        if (keepsPacks != null) {
+            return keepsPacks + ", so the deletions of packs";
+        }
         long limit = clock.nanoTime() - 2 * environment.cycleNanos();
         return rounds.partitions().stream()
                 .filter(it -> it.caughtUpNanos() - limit < 0)

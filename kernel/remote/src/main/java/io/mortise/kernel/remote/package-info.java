@@ -4,8 +4,9 @@
  * Decides and commits what the object store holds: uploads, retention, compaction, claims, sweeps
  * and rebuilds. The design is described in docs/internals/tiered-storage.md.
  *
- * <p>Imports {@code compaction}, {@code metadata}, {@code partition}, {@code partition.core},
- * {@code partition.settings}, {@code record}, {@code runtime}, {@code tier}, {@code topic}.
+ * <p>Imports {@code compaction}, {@code delivery.message}, {@code metadata}, {@code partition},
+ * {@code partition.core}, {@code partition.settings}, {@code record}, {@code runtime}, {@code
+ * tier}, {@code topic}.
  *
  * <ul>
  *   <li>A local record is deleted only after a committed root has it, and no object that a root

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
@@ -94,6 +95,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private final AtomicInteger ticks = new AtomicInteger();
     private final Registration ticking;
     private volatile @Nullable NodeStream stream;
+    private volatile Map.@Nullable Entry<NodeStream, MessageLane> lane;
     private volatile long term;
     private volatile boolean activeHeapIsFull;
 
@@ -119,6 +121,16 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         tables.refresh();
         throttle.advance();
         throttle.tidy();
+    }
+
+    /** Lets the sessions on a stream append through a lane. */
+    public void use(NodeStream on, MessageLane opened) {
+        lane = Map.entry(on, opened);
+    }
+
+    @Nullable MessageLane laneOf(NodeStream on) {
+        Map.Entry<NodeStream, MessageLane> current = lane;
+        return current != null && current.getKey().equals(on) ? current.getValue() : null;
     }
 
     /** Returns the number of sessions that have not been returned. */

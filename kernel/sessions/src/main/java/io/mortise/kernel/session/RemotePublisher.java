@@ -3,12 +3,16 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.loop.ClientPublisher;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.LaneMessage;
+import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.delivery.publish.Publisher;
+import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.session.SessionFrames.Barrier;
 import io.mortise.kernel.session.SessionFrames.Claimed;
 import io.mortise.kernel.session.SessionFrames.Publish;
@@ -28,7 +32,9 @@ import java.util.List;
 
 /**
  * Sends a session's publishes from its broker node to the active node, which checks and appends
- * them. After a failover, those of QoS 1 may be stored twice, and those of QoS 0 are not repeated.
+ * them. Those for packed topics take a {@link MessageLane}. A change between the two ways waits for
+ * all answers. After a failover, those of QoS 1 may be stored twice, and those of QoS 0 are not
+ * repeated.
  */
 final class RemotePublisher implements SessionPublisher {
     private final TenantId tenant;
@@ -44,6 +50,17 @@ final class RemotePublisher implements SessionPublisher {
 
     /** The number of unanswered retained messages of QoS 1. */
     private int repeatableRetained;
+
+    /** The number of unanswered publishes that the active node appends. */
+    private int transmitted;
+
+    /** Null unless a message in a lane is unanswered. */
+    private @Nullable LanePublishes inLane;
+
+    /**
+     * Continues the request that holds the sequence until the publishes on one way are answered.
+     */
+    private @Nullable Runnable onAnswered;
 
     private boolean full;
 
@@ -64,8 +81,39 @@ final class RemotePublisher implements SessionPublisher {
         return !unreleased.isEmpty();
     }
 
+    private void progressed() {
+        inLane = inLane == null || inLane.isEmpty() ? null : inLane;
+        Runnable next = onAnswered;
+        if (next != null && inLane == null && transmitted == 0) {
+            onAnswered = null;
+            next.run();
+        }
+        checkPressure();
+    }
+
+    /** Holds the later requests back until the result has run this one. */
+    private Runnable holding(Runnable request) {
+        sequence().hold();
+        return () -> {
+            request.run();
+            sequence().release();
+        };
+    }
+
+    /** Runs a request in its turn, once the active node has answered the messages in a lane. */
+    private void afterLane(Runnable request) {
+        inOrder(
+                () -> {
+                    if (inLane == null) {
+                        request.run();
+                    } else {
+                        onAnswered = holding(request);
+                    }
+                });
+    }
+
     private void checkPressure() {
-        if (full != requests.isFull()) {
+        if (full != (requests.isFull() || (inLane != null && inLane.isFull()))) {
             full = !full;
             if (full) {
                 flow.stalled();
@@ -88,17 +136,71 @@ final class RemotePublisher implements SessionPublisher {
             int identifier,
             Message message,
             @Nullable PublishCallback callback) {
-        inOrder(
-                () -> {
-                    if (mayBeOverwritten(identifier, message)) {
-                        sequence().hold();
-                        requests.whenIdle(
-                                () -> {
-                                    transmit(authorized, identifier, message, callback);
-                                    sequence().release();
-                                });
-                    } else {
-                        transmit(authorized, identifier, message, callback);
+        inOrder(() -> route(authorized, identifier, message, callback));
+    }
+
+    private void route(
+            boolean authorized,
+            int identifier,
+            Message message,
+            @Nullable PublishCallback callback) {
+        DeliveryServices services = context.delivery.services();
+        PartitionKey partition =
+                Publisher.expectedPartition(services.topics(), tenant, message.address());
+        MessageLane lane = authorized || identifier != 0 ? null : requests.lane();
+        boolean packed = lane != null && partition != null && lane.packs(partition.topic());
+        boolean takesLane =
+                inLane == null
+                        ? packed
+                        : inLane.lane.equals(lane) && (packed || inLane.hasPacked());
+        LaneMessage plain =
+                takesLane ? LaneMessage.of(services, context.turn, flow, message) : null;
+        Runnable again = () -> route(authorized, identifier, message, callback);
+        if (plain == null ? inLane != null : transmitted > 0) {
+            onAnswered = holding(again);
+        } else if (plain != null && lane != null) {
+            if (lane.hasRoom(
+                    () ->
+                            context.turn.execute(
+                                    () -> {
+                                        again.run();
+                                        sequence().release();
+                                    }))) {
+                addToLane(lane, plain, packed, callback);
+                message.payload().release();
+            } else {
+                sequence().hold();
+            }
+        } else if (mayBeOverwritten(identifier, message)) {
+            requests.whenIdle(holding(again));
+        } else {
+            transmit(authorized, identifier, message, partition, callback);
+        }
+    }
+
+    /**
+     * If the lane's stream closes, the message is repeated as a request, which waits for the next
+     * one.
+     */
+    private void addToLane(
+            MessageLane lane,
+            LaneMessage plain,
+            boolean packed,
+            @Nullable PublishCallback callback) {
+        if (inLane == null) {
+            inLane = new LanePublishes(lane, context.turn, this::progressed);
+        }
+        inLane.add(
+                plain,
+                packed,
+                refusal -> {
+                    Message message = plain.message();
+                    if (MessageLane.UNSENT.equals(refusal)
+                            || (NodeStream.BROKEN.equals(refusal) && message.qos() > 0)) {
+                        message.payload().retain(); // The lane may still be reading it.
+                        transmit(false, 0, message, plain.partition(), callback);
+                    } else if (callback != null) {
+                        callback.completed(refusal);
                     }
                 });
     }
@@ -119,22 +221,23 @@ final class RemotePublisher implements SessionPublisher {
             boolean authorized,
             int identifier,
             Message message,
+            @Nullable PartitionKey partition,
             @Nullable PublishCallback callback) {
         int retained = message.retained() && isStoredAgain(identifier, message) ? 1 : 0;
         repeatableRetained += retained;
-        PartitionKey partition =
-                Publisher.expectedPartition(
-                        context.delivery.services().topics(), tenant, message.address());
+        transmitted++;
         requests.call(
                 new Publish(
                         requests.session(), flow.origin() != null, authorized, identifier, message),
                 partition == null ? tenant : partition,
                 message.qos() > 0,
                 (_, refusal) -> {
+                    transmitted--;
                     repeatableRetained -= retained;
                     if (callback != null) {
                         callback.completed(refusal);
                     }
+                    progressed();
                 });
         message.payload().release();
     }
@@ -195,7 +298,7 @@ final class RemotePublisher implements SessionPublisher {
 
     @Override
     public void runInOrder(ClientSubscriber subscriber, List<Subscription> asked, Runnable change) {
-        inOrder(
+        afterLane(
                 () -> {
                     sequence().hold();
                     List<AddressFilter> exclusive =
@@ -230,6 +333,6 @@ final class RemotePublisher implements SessionPublisher {
 
     @Override
     public void settle(Runnable then) {
-        inOrder(() -> requests.whenIdle(then));
+        afterLane(() -> requests.whenIdle(then));
     }
 }

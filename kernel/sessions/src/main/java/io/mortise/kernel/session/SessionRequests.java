@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
@@ -92,6 +93,13 @@ final class SessionRequests {
     /** Returns the session's number on the active node. */
     long session() {
         return session;
+    }
+
+    /**
+     * Returns the lane of the stream on which the active node has accepted the session, or null.
+     */
+    @Nullable MessageLane lane() {
+        return stream == null || stream.isClosed() || failure != null ? null : node.laneOf(stream);
     }
 
     /** Returns a number that changes whenever requests are repeated. */

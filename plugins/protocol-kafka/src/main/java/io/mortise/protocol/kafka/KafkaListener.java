@@ -93,6 +93,10 @@ final class KafkaListener implements Protocol {
         }
     }
 
+    Traffic traffic() {
+        return traffic;
+    }
+
     ClientQuotas quotas() {
         return quotas;
     }

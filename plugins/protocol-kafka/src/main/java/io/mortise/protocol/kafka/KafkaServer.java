@@ -11,11 +11,14 @@ import io.mortise.protocol.kafka.coordinator.GroupSettings;
 import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.coordinator.TransactionSettings;
 import io.mortise.protocol.kafka.handler.Handlers;
+import io.mortise.protocol.kafka.handler.ProduceGuard;
 import io.mortise.protocol.kafka.handler.SecurityHandlers;
 import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.protocol.AppendGuard;
+import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 /** The running Kafka plugin, which owns the listener, the connections and the coordinators. */
 final class KafkaServer
         implements Protocol,
+                AppendGuard,
                 ConsumerGroupChanges,
                 ProtocolTransactions,
                 TopicNaming,
@@ -46,6 +50,7 @@ final class KafkaServer
 
     private final StartedParts parts = new StartedParts();
     private final KafkaListener listener;
+    private final ProduceGuard guard;
 
     KafkaServer(ProtocolContext context) {
 
@@ -80,6 +85,8 @@ final class KafkaServer
                                 return apis;
                             });
             parts.add(listener::close);
+            this.guard =
+                    new ProduceGuard(context.broker().security(), transactions, listener.traffic());
         } catch (
                 RuntimeException
                         e) { // If startup fails, for example because the port is in use, stop the
@@ -141,6 +148,11 @@ final class KafkaServer
         listener.quotas().removeAll(tenant);
         groups.configs().removeAll(tenant);
         transactions.remove(tenant);
+    }
+
+    @Override
+    public CompletionStage<? extends AppendGuard.Permit> enter(AppendStream.Append append) {
+        return guard.enter(append);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.mortise.kernel.cluster.replication.CopyProtocol.Response;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas.Key;
 import io.mortise.kernel.partition.lifecycle.CopyWriter;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.record.BatchHeader;
@@ -160,7 +161,10 @@ final class LogCopy implements AutoCloseable {
             if (BatchHeader.baseOffset(batches, at) != next) {
                 return false;
             }
-            next += BatchHeader.recordCount(batches, at);
+            next +=
+                    BatchStub.isStub(batches, at)
+                            ? BatchStub.read(batches, at).recordCount()
+                            : BatchHeader.recordCount(batches, at);
         }
         return next == to;
     }

@@ -6,7 +6,7 @@
  * run it. The design is described in docs/internals/cluster.md.
  *
  * <p>Imports {@code cluster.group}, {@code directory}, {@code metadata}, {@code partition}, {@code
- * partition.core}, {@code partition.lifecycle} and {@code runtime}.
+ * partition.core}, {@code partition.lifecycle}, {@code record}, {@code runtime}.
  *
  * <ul>
  *   <li>Every replica applies the same prefix of each leader's entries.

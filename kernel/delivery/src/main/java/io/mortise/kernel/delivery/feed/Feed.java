@@ -367,6 +367,11 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
         }
 
         @Override
+        boolean awaitsStore() {
+            return cursor.awaitsStore();
+        }
+
+        @Override
         boolean mayHaveStamps() {
             return committed() < stamps.stampedEnd() && !cursor.isUnavailable();
         }

@@ -35,6 +35,12 @@ final class FeedMerge<S> {
     /** The number of retry delays (30 s) after which records stop waiting for a pending batch. */
     private static final int PAUSES_UNTIL_ABANDONED = 300;
 
+    /**
+     * The number of retry delays (1 s) after which an input that waits for the object store is
+     * stalled.
+     */
+    private static final int PAUSES_UNTIL_STORE_STALLS = 10;
+
     /** The progress of the search through the blocked inputs for one subscriber. */
     private static final class Search<S> {
         int searched;
@@ -55,6 +61,9 @@ final class FeedMerge<S> {
 
         /** The value of {@link #blockedAt} that did not change between two checks. */
         private long stalledAt = NOT_BLOCKED;
+
+        /** The number of checks in a row at which the input has waited for the object store. */
+        private int storeChecks;
 
         /** The input for which the next record had to wait. */
         private @Nullable Input<S> awaited;
@@ -79,6 +88,11 @@ final class FeedMerge<S> {
         /** Offers records for as long as the merge admits them. */
         abstract void offerRecords();
 
+        /** Returns true if the next records must come from the object store. */
+        boolean awaitsStore() {
+            return false;
+        }
+
         final boolean isBlocked() {
             return blockedAt != NOT_BLOCKED;
         }
@@ -88,8 +102,11 @@ final class FeedMerge<S> {
         }
 
         private void checkProgress() {
-            // An input with records only waits for a read or for another input, which soon ends.
-            if (blockedAt == checkedAt && !isStalled() && !hasRecords()) {
+            // Otherwise, an input with records only waits for a disk or another input.
+            storeChecks = blockedAt == checkedAt && awaitsStore() ? storeChecks + 1 : 0;
+            if (blockedAt == checkedAt
+                    && !isStalled()
+                    && (!hasRecords() || storeChecks >= PAUSES_UNTIL_STORE_STALLS)) {
                 stalledAt = blockedAt;
                 requestRun();
             }

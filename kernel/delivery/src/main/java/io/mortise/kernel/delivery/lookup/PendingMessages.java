@@ -227,7 +227,7 @@ public final class PendingMessages {
         }
 
         private boolean isCold(long offset) {
-            return Math.max(offset, partition.logStartOffset()) < partition.localStartOffset();
+            return partition.mayReadRemotely(Math.max(offset, partition.logStartOffset()));
         }
 
         private long coldNanosLeft() {

@@ -68,6 +68,7 @@ public final class StampRecovery {
                         log.highWatermark() - 1,
                         1,
                         (_, _) -> {});
+        cursor.keepStubs();
         try (FetchedBatches batches = cursor.read()) {
             if (batches.sizeInBytes() == 0) {
                 return OrderStamp.NONE;

@@ -212,15 +212,25 @@ public final class Publisher {
 
     private static Placement place(Address address, TopicRoute route, int firstLevelEnd) {
         byte[] bytes = address.bytes();
-        int keyFrom = route.catchAll ? 0 : Math.min(bytes.length, firstLevelEnd + 1);
-        boolean nullKey = !route.catchAll && firstLevelEnd == bytes.length;
-        int keyLength = nullKey ? -1 : bytes.length - keyFrom;
+        int keyFrom = keyFrom(bytes, firstLevelEnd, route.catchAll);
+        int keyLength = keyLength(bytes, firstLevelEnd, route.catchAll);
         int partition = partitionOf(bytes, firstLevelEnd, route.catchAll, route.writers.length);
         return new Placement(address, route, route.writers[partition], keyFrom, keyLength);
     }
 
+    static int keyFrom(byte[] address, int firstLevelEnd, boolean catchAll) {
+        return catchAll ? 0 : Math.min(address.length, firstLevelEnd + 1);
+    }
+
+    /** Returns -1 if the key is null, because the topic's name is the whole address. */
+    static int keyLength(byte[] address, int firstLevelEnd, boolean catchAll) {
+        return !catchAll && firstLevelEnd == address.length
+                ? -1
+                : address.length - keyFrom(address, firstLevelEnd, catchAll);
+    }
+
     /** Hashes the key, or the whole address if there is none or the topic is the catch-all. */
-    private static int partitionOf(byte[] address, int firstLevelEnd, boolean catchAll, int count) {
+    static int partitionOf(byte[] address, int firstLevelEnd, boolean catchAll, int count) {
         int from = catchAll || firstLevelEnd == address.length ? 0 : firstLevelEnd + 1;
         return Murmur2.partition(address, from, address.length - from, count);
     }

@@ -58,6 +58,11 @@ public final class BlockingCursor implements LogCursor.Reader {
         this.lost = lost;
     }
 
+    /** See {@link LogReader#keepingStubs}. */
+    public void keepStubs() {
+        cursor.keepStubs();
+    }
+
     /** Returns the next offset to read. */
     public long position() {
         return position;

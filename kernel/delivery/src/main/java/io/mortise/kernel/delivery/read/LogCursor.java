@@ -119,6 +119,19 @@ public final class LogCursor implements ReadCallback {
         discardReadAhead();
     }
 
+    /**
+     * Returns true while a read that may need the object store is in progress or has to be
+     * repeated.
+     */
+    public boolean awaitsStore() {
+        return (reading || pausing) && partition.mayReadRemotely(asked);
+    }
+
+    /** See {@link LogReader#keepingStubs}. The cursor must not share its reader. */
+    public void keepStubs() {
+        log.keepingStubs();
+    }
+
     /** Returns true if reads have been failing for several seconds. */
     public boolean isUnavailable() {
         return pauses >= PAUSES_UNTIL_UNAVAILABLE;

@@ -60,10 +60,36 @@ public final class LogReader {
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
-    /** Reads that wait for a free slot. Confined to the event loop, like {@link #activeReads}. */
-    private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
+    private final Slots localReads = new Slots();
 
-    private int activeReads;
+    /** An object store that does not answer must not delay the reads from disks. */
+    private final Slots remoteReads = new Slots();
+
+    private boolean keepsStubs;
+
+    /** Limits the number of concurrent reads. Confined to the event loop. */
+    private final class Slots {
+        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
+        private int active;
+
+        void run(Runnable read) {
+            if (active < MAX_ACTIVE_READS) {
+                active++;
+                read.run();
+            } else {
+                waiting.add(read);
+            }
+        }
+
+        void release() {
+            Runnable next = waiting.poll();
+            if (next == null) {
+                active--;
+            } else {
+                turn.execute(next);
+            }
+        }
+    }
 
     private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
@@ -77,6 +103,12 @@ public final class LogReader {
         this.forClients = forClients;
         this.turn = turn;
         this.scheduler = scheduler;
+    }
+
+    /** Makes this reader return stubs as they are, so that it needs no pack. */
+    public LogReader keepingStubs() {
+        keepsStubs = true;
+        return this;
     }
 
     /**
@@ -114,26 +146,13 @@ public final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
+        Slots slots = partition.mayReadRemotely(offset) ? remoteReads : localReads;
         ReadCallback thenNext =
                 (batches, refusal) -> {
-                    startNextRead();
+                    slots.release();
                     callback.completed(batches, refusal);
                 };
-        if (activeReads < MAX_ACTIVE_READS) {
-            activeReads++;
-            startRead(partition, offset, maxBytes, seen, thenNext);
-        } else {
-            waitingReads.add(() -> startRead(partition, offset, maxBytes, seen, thenNext));
-        }
-    }
-
-    private void startNextRead() {
-        Runnable next = waitingReads.poll();
-        if (next == null) {
-            activeReads--;
-        } else {
-            turn.execute(next);
-        }
+        slots.run(() -> startRead(partition, offset, maxBytes, seen, thenNext));
     }
 
     private void startRead(
@@ -142,12 +161,7 @@ public final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        UnwatchedReads.read(
-                partition,
-                offset,
-                maxBytes,
-                seen,
-                turn.loop(),
+        ReadCallback loading =
                 (batches, refusal) -> {
                     if (batches == null || inMemory(batches)) {
                         callback.completed(batches, refusal);
@@ -156,7 +170,12 @@ public final class LogReader {
                     } else {
                         scheduler.execute(() -> load(partition, batches, callback));
                     }
-                });
+                };
+        if (keepsStubs && partition instanceof UnwatchedReads log) {
+            log.peekStored(offset, maxBytes, seen, turn.loop(), loading);
+        } else {
+            UnwatchedReads.read(partition, offset, maxBytes, seen, turn.loop(), loading);
+        }
     }
 
     /** Runs {@code task} on the event loop after the retry delay. */

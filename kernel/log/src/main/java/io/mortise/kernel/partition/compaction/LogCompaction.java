@@ -137,7 +137,8 @@ public final class LogCompaction {
 
     /** The object store may have the values that a local tombstone deletes. */
     private boolean keepsTombstones() {
-        return log.info().isTiered() && !log.info().remoteRoot().isLocalOnly();
+        return log.info().needsPacks()
+                || (log.info().isTiered() && !log.info().remoteRoot().isLocalOnly());
     }
 
     private static long firstTimestamp(LogSlice slice) throws IOException {

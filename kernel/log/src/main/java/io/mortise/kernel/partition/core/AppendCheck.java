@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition.core;
 
 import io.mortise.kernel.partition.settings.PartitionSettings;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the headers of batches before they are appended. Has no state or side effects. */
 public final class AppendCheck {
+    private static final Refusal RESERVED_BIT =
+            new Refusal(
+                    Reason.INVALID_REQUEST, "Batch attribute bit 14 is reserved for the broker");
+
     private AppendCheck() {}
 
     /** Returns the reason to refuse {@code batches}, or null if they are valid. */
@@ -37,6 +42,27 @@ public final class AppendCheck {
         return null;
     }
 
+    /**
+     * Returns the reason to refuse the batch for which a stub stands, or null. Its broker node has
+     * checked the records.
+     */
+    public static @Nullable Refusal refusalOfStub(
+            ByteBuf stub, Origin origin, PartitionSettings settings) {
+        int size = BatchStub.wholeBytes(stub, 0);
+        if (origin == Origin.CLIENT && BatchStub.isBrokerBuilt(stub, 0)) {
+            return RESERVED_BIT;
+        }
+        return origin == Origin.CLIENT && size > settings.maxBatchBytes()
+                ? tooLarge(size, settings.maxBatchBytes())
+                : producer(stub, 0, origin, true);
+    }
+
+    private static Refusal tooLarge(int size, int most) {
+        return new Refusal(
+                Reason.TOO_LARGE,
+                "Batch of " + size + " bytes is too large; max.message.bytes is " + most);
+    }
+
     private static int sizeOrZero(ByteBuf batches, int at, int end) {
         if (end - at < BatchHeader.SIZE) {
             return 0;
@@ -57,18 +83,18 @@ public final class AppendCheck {
                     Reason.CORRUPT, "The data is not a complete record batch of format version 2");
         }
         int most = origin == Origin.CLIENT ? settings.maxBatchBytes() : settings.maxPayloadBytes();
+        if (BatchStub.isStub(batches, at)) {
+            return RESERVED_BIT;
+        }
         if (size > most && (origin == Origin.CLIENT || largestPayload(batches, at, size) > most)) {
-            return new Refusal(
-                    Reason.TOO_LARGE,
-                    "Batch of " + size + " bytes is too large; max.message.bytes is " + most);
+            return tooLarge(size, most);
         }
         if (batches.getInt(at + BatchHeader.LAST_OFFSET_DELTA) < 0) {
             return new Refusal(Reason.CORRUPT, "The last offset delta of the batch is negative");
         }
         int attributes = batches.getShort(at + BatchHeader.ATTRIBUTES);
         if (origin == Origin.CLIENT && (attributes & BatchHeader.BROKER_BUILT) != 0) {
-            return new Refusal(
-                    Reason.INVALID_REQUEST, "Batch attribute bit 14 is reserved for the broker");
+            return RESERVED_BIT;
         }
         if ((attributes & BatchHeader.CONTROL) != 0) {
             return new Refusal(Reason.INVALID_REQUEST, "Only the broker may write control batches");

@@ -308,6 +308,17 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return locked(() -> state.transactions().markersBetween(from, to));
     }
 
+    /** Returns the size of the bodies for which the stubs of a range stand. */
+    public long packedBytes(long from, long to) {
+        return info.stubEnd() == 0
+                ? 0
+                : locked(
+                        () -> {
+                            state.stubs().forgetBelow(localStartOffset());
+                            return state.stubs().bytes(Math.max(from, localStartOffset()), to);
+                        });
+    }
+
     public List<Producer> producers() {
         return locked(state::producers);
     }
@@ -442,6 +453,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     private void startAt(long end, PartitionState recovered) {
         discardUnwritten(unavailable);
         state.restore(recovered);
+        info.setStubEnd(state.stubs().end());
         staleBelow = 0;
         offsets.resetEnd(end);
     }

@@ -8,13 +8,15 @@ import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.tiered.RemoteLog;
+import io.netty.buffer.ByteBuf;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The object store, as the partitions of a node use it. Thread-safe; only {@link #reserveLargeRead}
- * blocks.
+ * and {@link #join} block.
  */
 public interface RemoteLogs {
     /**
@@ -35,4 +37,13 @@ public interface RemoteLogs {
 
     /** Reports a failed read to the operator. */
     void readFailed(PartitionInfo log, IOException cause);
+
+    /**
+     * Replaces the stubs among stored batches by whole batches. The result ends before a missing or
+     * damaged body.
+     *
+     * @param recent true at the end of a log, where other readers soon need the rest of the packs
+     * @throws IOException if the first batch is such a stub, or the store is unavailable
+     */
+    ByteBuffer join(ByteBuf stored, boolean recent) throws IOException;
 }

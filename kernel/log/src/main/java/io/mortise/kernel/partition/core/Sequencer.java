@@ -11,6 +11,7 @@ import io.mortise.kernel.partition.ring.Ring;
 import io.mortise.kernel.partition.ring.RingChunk;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -204,6 +205,7 @@ public final class Sequencer {
             state.copied(chunk.view, next, nowMillis);
             end = BatchHeader.lastOffset(chunk.view, next) + 1;
         }
+        log.setStubEnd(state.stubs().end());
         chunk.publish(first + bytes, end, context.clock().nanoTime());
         target.addUnwritten(bytes);
         return end;
@@ -224,8 +226,7 @@ public final class Sequencer {
         boolean addsState =
                 state.producerCount() >= PRODUCERS_AT_FULL_HEAP
                         && holdsClientRecords
-                        && (batch.getShort(at + BatchHeader.ATTRIBUTES) & BatchHeader.BROKER_BUILT)
-                                == 0
+                        && !BatchStub.isBrokerBuilt(batch, at)
                         && !state.knowsProducer(batch.getLong(at + BatchHeader.PRODUCER_ID));
         return addsState ? context.budget().get().admit("another idempotent producer") : null;
     }
@@ -282,6 +283,10 @@ public final class Sequencer {
             state.remember(chunk.view, first, time, now);
         }
         state.placed(epoch, base, bytes);
+        if (BatchStub.isStub(chunk.view, first)) {
+            state.stubs().add(chunk.view, first);
+            log.setStubEnd(next);
+        }
         chunk.publish(first + bytes, next, context.clock().nanoTime());
         return into.placed(base, next, time, epoch);
     }

@@ -80,7 +80,7 @@ final class LogReplay {
         replay(state, Math.max(start, Math.min(state.offset(), end)), end);
         state.epochs().advanceStart(log.firstStoredOffset(start));
         state.transactions().advanceStart(log.firstStoredOffset(start));
-        return new PartitionState(end, state.epochs(), state.producers(), state.transactions());
+        return state.at(end);
     }
 
     /** Returns the number of bytes replayed so far. */

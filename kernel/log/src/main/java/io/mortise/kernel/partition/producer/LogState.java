@@ -131,6 +131,10 @@ public final class LogState {
         return bytesSinceSnapshot;
     }
 
+    public StubIndex stubs() {
+        return known.stubs();
+    }
+
     public Transactions transactions() {
         return known.transactions();
     }
@@ -209,13 +213,7 @@ public final class LogState {
         }
         boolean due = snapshot == null && bytesSinceSnapshot >= snapshotBytes;
         if (last ? bytesSinceSnapshot > 0 : due) {
-            snapshot =
-                    new PartitionState(
-                                    endOffset,
-                                    known.epochs(),
-                                    known.producers(),
-                                    known.transactions())
-                            .encode();
+            snapshot = known.at(endOffset).encode();
             snapshotOffset = endOffset;
             bytesSinceSnapshot = 0;
         }

@@ -82,13 +82,13 @@ final class MarkerCounts {
         samples.subList(0, Math.max(0, firstAtOrAbove(offset) - 1)).clear();
     }
 
-    int encodedBytes() {
-        return samples.isEmpty() ? 0 : Integer.BYTES + samples.size() * 2 * Long.BYTES;
+    int encodedBytes(boolean last) {
+        return last && samples.isEmpty() ? 0 : Integer.BYTES + samples.size() * 2 * Long.BYTES;
     }
 
-    /** Writes nothing if there are no markers, so this must be the last field of its file. */
-    void encode(ByteBuffer target) {
-        if (!samples.isEmpty()) {
+    /** Writes nothing if there are no markers and this is the last field of its file. */
+    void encode(ByteBuffer target, boolean last) {
+        if (!last || !samples.isEmpty()) {
             target.putInt(samples.size());
             samples.forEach(it -> target.putLong(it.offset).putLong(it.ordinal));
         }

@@ -15,10 +15,23 @@ import java.nio.ByteBuffer;
  * @param offset the first offset that the state does not cover, where a replay starts
  */
 public record PartitionState(
-        long offset, EpochHistory epochs, ProducerStates producers, Transactions transactions) {
+        long offset,
+        EpochHistory epochs,
+        ProducerStates producers,
+        Transactions transactions,
+        StubIndex stubs) {
     public static PartitionState empty(long offset) {
         return new PartitionState(
-                offset, new EpochHistory(), new ProducerStates(), new Transactions());
+                offset,
+                new EpochHistory(),
+                new ProducerStates(),
+                new Transactions(),
+                new StubIndex());
+    }
+
+    /** Returns this state, which is not copied, as of a later offset. */
+    public PartitionState at(long end) {
+        return new PartitionState(end, epochs, producers, transactions, stubs);
     }
 
     /**
@@ -56,6 +69,7 @@ public record PartitionState(
     public void replay(ByteBuffer batches, int at, long nowMillis, boolean whole) {
         long base = BatchHeader.baseOffset(batches, at);
         epochs.begin(BatchHeader.leaderEpoch(batches, at), base);
+        stubs.add(batches, at);
         int attributes = BatchHeader.attributes(batches, at);
         if ((attributes & BatchHeader.CONTROL) != 0) {
             ByteBuffer batch = batches.slice(at, BatchHeader.sizeInBytes(batches, at));
@@ -95,11 +109,13 @@ public record PartitionState(
                         Long.BYTES
                                 + epochs.encodedBytes()
                                 + producers.encodedBytes()
-                                + transactions.encodedBytes());
+                                + transactions.encodedBytes(stubs.end() == 0)
+                                + stubs.encodedBytes());
         target.putLong(offset);
         epochs.encode(target);
         producers.encode(target);
-        transactions.encode(target);
+        transactions.encode(target, stubs.end() == 0);
+        stubs.encode(target);
         return target.array();
     }
 
@@ -119,6 +135,7 @@ public record PartitionState(
                         transactions.begin(id, producer.openFrom());
                     }
                 });
-        return new PartitionState(offset, epochs, producers, transactions);
+        return new PartitionState(
+                offset, epochs, producers, transactions, StubIndex.decode(source));
     }
 }

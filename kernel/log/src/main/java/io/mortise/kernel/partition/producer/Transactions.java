@@ -124,20 +124,20 @@ public final class Transactions {
         }
     }
 
-    int encodedBytes() {
-        return Integer.BYTES + aborted.size() * ENCODED_BYTES + markers.encodedBytes();
+    int encodedBytes(boolean last) {
+        return Integer.BYTES + aborted.size() * ENCODED_BYTES + markers.encodedBytes(last);
     }
 
     /**
      * Encodes the aborted transactions and the marker counts. Open transactions are stored with the
      * producer state.
      */
-    void encode(ByteBuffer target) {
+    void encode(ByteBuffer target, boolean last) {
         target.putInt(aborted.size());
         for (Aborted one : aborted) {
             target.putLong(one.producerId()).putLong(one.firstOffset()).putLong(one.markerOffset());
         }
-        markers.encode(target);
+        markers.encode(target, last);
     }
 
     static Transactions decode(ByteBuffer source) {

@@ -6,13 +6,15 @@ package io.mortise.kernel.partition.read;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.engine.ContiguousAppends;
+import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.StoredPrefix;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.Registration;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.tiered.RemoteLog;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,11 +60,7 @@ final class ColdReads {
                 (remote, root) -> {
                     requireInStore(root, offset, limit);
                     LogExtent block = remote.findBlock(offset, Long.MIN_VALUE);
-                    Registration reservation =
-                            block != null && block.sizeBytes() > USUAL_BLOCK_BYTES
-                                    ? context.remoteLogs().reserveLargeRead(block.sizeBytes())
-                                    : () -> {};
-                    var batches = new ColdBatches(context.memory().allocator(), reservation);
+                    ColdBatches batches = newResult(block == null ? 0 : block.sizeBytes());
                     try {
                         ByteBuffer first = remote.read(offset, limit, maxBytes);
                         long gapEnd =
@@ -79,6 +77,51 @@ final class ColdReads {
                         throw e;
                     }
                 });
+    }
+
+    private ColdBatches newResult(long batchBytes) throws IOException {
+        return new ColdBatches(
+                context.memory().allocator(),
+                batchBytes > USUAL_BLOCK_BYTES
+                        ? context.remoteLogs().reserveLargeRead(batchBytes)
+                        : () -> {});
+    }
+
+    /**
+     * Returns the whole batches for stored ones that have stubs, or null if the offset has been
+     * deleted meanwhile. A missing body is never reported as damage, which readers would skip.
+     */
+    @Nullable ColdBatches join(long offset, long limit, ByteBuf stored, StoredPrefix wanted) {
+        if (offset >= log.info().coldEnd()) {
+            try {
+                return joinNow(stored.slice(0, wanted.storedBytes()), wanted.nextOffset() >= limit);
+            } catch (IOException e) {
+                if (offset >= Math.max(log.logStartOffset(), log.info().remoteRoot().end())) {
+                    throw unavailable(offset, e);
+                }
+            }
+        }
+        long end = Math.min(limit, Math.max(log.info().coldEnd(), log.info().remoteRoot().end()));
+        return offset < log.logStartOffset() ? null : read(offset, end, wanted.wholeBytes());
+    }
+
+    private ColdBatches joinNow(ByteBuf stored, boolean recent) throws IOException {
+        ColdBatches batches = newResult(BatchStub.wholeBytes(stored, 0));
+        try {
+            batches.add(context.remoteLogs().join(stored, recent));
+            return batches;
+        } catch (IOException | RuntimeException | Error e) {
+            batches.close();
+            throw e;
+        }
+    }
+
+    private RefusedException unavailable(long offset, IOException cause) {
+        context.remoteLogs().readFailed(log.info(), cause);
+        return new RefusedException(
+                Reason.REMOTE_UNAVAILABLE,
+                "%s: offset %d cannot be read from the object store. Try again; 'mortise remote status' shows the cause"
+                        .formatted(log.info().label(), offset));
     }
 
     private void addCached(RemoteLog remote, ColdBatches batches, long limit, int maxBytes) {
@@ -135,11 +178,7 @@ final class ColdReads {
                                 .formatted(log.info().label(), offset));
             } catch (IOException e) {
                 if (!(e instanceof NoSuchFileException) || root.equals(log.info().remoteRoot())) {
-                    context.remoteLogs().readFailed(log.info(), e);
-                    throw new RefusedException(
-                            Reason.REMOTE_UNAVAILABLE,
-                            "%s: offset %d cannot be read from the object store. Try again; 'mortise remote status' shows the cause"
-                                    .formatted(log.info().label(), offset));
+                    throw unavailable(offset, e);
                 }
             }
         }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.partition.read;
 
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogSlice;
 
@@ -26,7 +27,7 @@ public final class HeaderWalk {
      * Visits each batch of {@code part} in order. May block.
      *
      * @param visitor receives a borrowed buffer and the index of a batch header in it; for a
-     *     control batch, the buffer contains the whole batch
+     *     control batch or a stub, the buffer contains the whole batch
      */
     public static void over(LogSlice.Part part, ObjIntConsumer<ByteBuffer> visitor)
             throws IOException {
@@ -55,7 +56,7 @@ public final class HeaderWalk {
             do {
                 size = BatchHeader.sizeInBytes(window, at);
                 boolean control = (BatchHeader.attributes(window, at) & BatchHeader.CONTROL) != 0;
-                if (control && at + size > window.limit()) {
+                if ((control || BatchStub.isStub(window, at)) && at + size > window.limit()) {
                     visitor.accept(SliceBytes.of(region, from + at, size), 0);
                 } else {
                     visitor.accept(window, at);

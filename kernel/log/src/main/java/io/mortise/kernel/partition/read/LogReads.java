@@ -7,6 +7,9 @@ import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.Replication;
+import io.mortise.kernel.record.BatchFormat;
+import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.StoredPrefix;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -20,6 +23,8 @@ import io.mortise.spi.storage.LogFailedException;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.OffsetOutOfRangeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +32,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Serves the reads of one partition that may need its storage engine. Reads that may block run on
@@ -35,6 +41,11 @@ import java.util.concurrent.Executor;
 public final class LogReads {
     private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
     private static final int TRIES = 16;
+
+    /** The limits of a read that may meet stubs, before and after they are joined. */
+    private static final int MAX_STUB_BYTES = 128 << 10;
+
+    private static final int MAX_JOINED_BYTES = 2 << 20;
 
     private final LogStateMachine log;
     private final PartitionContext context;
@@ -46,13 +57,71 @@ public final class LogReads {
         this.cold = new ColdReads(log, context);
     }
 
+    /** Reads whole batches from the ring. Returns null if the read needs the engine or a pack. */
+    public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
+        FetchedBatches cached = log.peekCached(offset, maxBytes, visibility);
+        if (cached == null || offset >= log.info().stubEnd()) {
+            return cached;
+        }
+        int whole = bytesBeforeStub(cached);
+        if (whole == cached.sizeInBytes()) {
+            return cached;
+        }
+        cached.close();
+        return whole == 0 || whole >= maxBytes ? null : peekCached(offset, whole, visibility);
+    }
+
+    private static int bytesBeforeStub(FetchedBatches cached) {
+        int bytes = 0;
+        for (FetchedBatches.Part part : cached.parts()) {
+            ByteBuf batches = ((FetchedBatches.Memory) part).bytes();
+            for (int at = batches.readerIndex();
+                    at < batches.writerIndex();
+                    at += BatchFormat.sizeBytes(batches, at)) {
+                if (BatchStub.isStub(batches, at)) {
+                    return bytes;
+                }
+                bytes += BatchFormat.sizeBytes(batches, at);
+            }
+        }
+        return bytes;
+    }
+
+    /** Like {@link #read}, but leaves stubs as they are. */
+    public void readStored(
+            long offset,
+            int maxBytes,
+            Visibility visibility,
+            Executor executor,
+            ReadCallback callback) {
+        FetchedBatches cached = log.peekCached(offset, storedBytes(offset, maxBytes), visibility);
+        if (cached == null) {
+            context.scheduler()
+                    .execute(
+                            () ->
+                                    readBlocking(
+                                            () -> readStoredNow(offset, maxBytes, visibility),
+                                            executor,
+                                            callback));
+        } else {
+            complete(executor, callback, cached, null);
+        }
+    }
+
+    private int storedBytes(long offset, int maxBytes) {
+        return offset < log.info().stubEnd() && offset >= log.localStartOffset()
+                ? Math.min(maxBytes, MAX_STUB_BYTES)
+                : maxBytes;
+    }
+
+    /** Reads whole batches. */
     public void read(
             long offset,
             int maxBytes,
             Visibility visibility,
             Executor executor,
             ReadCallback callback) {
-        FetchedBatches ready = log.peekCached(offset, maxBytes, visibility);
+        FetchedBatches ready = peekCached(offset, maxBytes, visibility);
         if (ready == null) {
             ready = readIfReady(offset, maxBytes, visibility);
         }
@@ -61,13 +130,19 @@ public final class LogReads {
             return;
         }
         context.scheduler()
-                .execute(() -> readBlocking(offset, maxBytes, visibility, executor, callback));
+                .execute(
+                        () ->
+                                readBlocking(
+                                        () -> readNow(offset, maxBytes, visibility),
+                                        executor,
+                                        callback));
     }
 
     /** Returns the batches if the engine can provide them without blocking, and null otherwise. */
     private @Nullable FetchedBatches readIfReady(long offset, int maxBytes, Visibility visibility) {
         long limit = log.visibleEnd(visibility);
         if (offset < log.localStartOffset()
+                || offset < log.info().stubEnd()
                 || offset >= limit
                 || !(log.storage() instanceof ImmediateReads able)) {
             return null;
@@ -77,15 +152,11 @@ public final class LogReads {
     }
 
     private void readBlocking(
-            long offset,
-            int maxBytes,
-            Visibility visibility,
-            Executor executor,
-            ReadCallback callback) {
+            Supplier<FetchedBatches> read, Executor executor, ReadCallback callback) {
         FetchedBatches batches = null;
         Refusal refusal = null;
         try {
-            batches = readNow(offset, maxBytes, visibility);
+            batches = read.get();
         } catch (RefusedException e) {
             refusal = e.refusal();
         } catch (RuntimeException e) {
@@ -123,16 +194,45 @@ public final class LogReads {
     }
 
     /**
-     * Reads from the ring or the engine. May block.
+     * Reads whole batches from wherever they are. May block.
      *
      * @throws RefusedException with the refusal to pass to the reader
      */
     FetchedBatches readNow(long offset, int maxBytes, Visibility visibility) {
+        FetchedBatches found = readStoredNow(offset, maxBytes, visibility);
+        if (offset >= log.info().stubEnd()
+                || found instanceof ColdBatches
+                || found.sizeInBytes() == 0) {
+            return found;
+        }
+        ByteBuf stored = Unpooled.buffer(found.sizeInBytes());
+        try (found) {
+            for (FetchedBatches.Part part : found.parts()) {
+                stored.writeBytes(SliceBytes.of(part));
+            }
+        } catch (IOException e) {
+            LOG.warn("{}: cannot be read at offset {}", log, offset, e);
+            throw new RefusedException(cannotRead(Reason.STORAGE_FAILED));
+        }
+        FetchedBatches joined =
+                cold.join(
+                        offset,
+                        log.visibleEnd(visibility),
+                        stored,
+                        StoredPrefix.ofRead(stored, Math.min(maxBytes, MAX_JOINED_BYTES)));
+        if (joined == null) {
+            throw new RefusedException(outOfRange(offset));
+        }
+        return joined;
+    }
+
+    FetchedBatches readStoredNow(long offset, int wantedBytes, Visibility visibility) {
+        int maxBytes = storedBytes(offset, wantedBytes);
         // A batch is in the ring or in the engine, but may move between the two lookups.
         for (int i = 0; i < TRIES; i++) {
             FetchedBatches found = log.peekCached(offset, maxBytes, visibility);
             if (found == null) {
-                found = readStored(offset, maxBytes, visibility);
+                found = readUncached(offset, maxBytes, visibility);
             }
             if (found != null) {
                 return found;
@@ -143,7 +243,8 @@ public final class LogReads {
                 log.info().label() + ": offset " + offset + " is being written. Try again");
     }
 
-    private @Nullable FetchedBatches readStored(long offset, int maxBytes, Visibility visibility) {
+    private @Nullable FetchedBatches readUncached(
+            long offset, int maxBytes, Visibility visibility) {
         LogStorage storage = log.storage();
         if (storage == null) {
             throw new RefusedException(log.unavailable());

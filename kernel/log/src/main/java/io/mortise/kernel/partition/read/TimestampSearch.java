@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.read;
 
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Reason;
@@ -145,7 +146,8 @@ final class TimestampSearch {
         long next = Math.max(from, log.logStartOffset());
         long end = Math.min(to, log.highWatermark());
         while (next < end) {
-            try (FetchedBatches read = reads.readNow(next, READ_BYTES, Visibility.COMMITTED)) {
+            try (FetchedBatches read =
+                    reads.readStoredNow(next, READ_BYTES, Visibility.COMMITTED)) {
                 if (read.sizeInBytes() == 0 || look(read, look)) {
                     return read.sizeInBytes() > 0;
                 }
@@ -169,7 +171,7 @@ final class TimestampSearch {
         return false;
     }
 
-    private boolean keepGreatest(ByteBuffer batches, int at) {
+    private boolean keepGreatest(ByteBuffer batches, int at) throws IOException {
         long greatest = BatchHeader.maxTimestamp(batches, at);
         boolean better =
                 greatest > timestampMillis
@@ -181,9 +183,15 @@ final class TimestampSearch {
         return false;
     }
 
-    private boolean lookInside(ByteBuffer batches, int at, long wanted) {
+    private boolean lookInside(ByteBuffer batches, int at, long wanted) throws IOException {
         if (BatchHeader.maxTimestamp(batches, at) < wanted) {
             return false;
+        }
+        if (BatchStub.isStub(batches, at)) {
+            try (FetchedBatches whole =
+                    reads.readNow(BatchHeader.lastOffset(batches, at), 1, Visibility.COMMITTED)) {
+                return look(whole, (joined, index) -> lookInside(joined, index, wanted));
+            }
         }
         int size = BatchHeader.sizeInBytes(batches, at);
         ByteBuf batch = Unpooled.wrappedBuffer(batches.slice(at, size));

@@ -22,6 +22,7 @@ public final class PartitionInfo {
     private volatile long openedLocalStart;
 
     private volatile boolean inMemory;
+    private volatile long stubEnd;
 
     public PartitionInfo(Topic topic, LogId id, PartitionSettings settings) {
         this.topic = topic;
@@ -55,9 +56,28 @@ public final class PartitionInfo {
      * Returns the topic's settings. A log in memory ignores them, because they are only defaults.
      */
     public TierSettings tierSettings() {
-        return !inMemory && topic instanceof GenerationalTopic it
-                ? it.tierSettings()
-                : TierSettings.OFF;
+        TierSettings ofTopic =
+                !inMemory && topic instanceof GenerationalTopic it
+                        ? it.tierSettings()
+                        : TierSettings.OFF;
+        return !ofTopic.uploads() && needsPacks() ? TierSettings.REMAINING_STUBS : ofTopic;
+    }
+
+    /**
+     * Returns the offset after the last stub, committed or not. It is set before a reader can see
+     * that stub.
+     */
+    public long stubEnd() {
+        return stubEnd;
+    }
+
+    public void setStubEnd(long offset) {
+        stubEnd = offset;
+    }
+
+    /** Returns true if the log has a stub at or above its root's local start. */
+    public boolean needsPacks() {
+        return stubEnd > 0 && stubEnd > remoteRoot().localStart();
     }
 
     public RemoteRoot remoteRoot() {

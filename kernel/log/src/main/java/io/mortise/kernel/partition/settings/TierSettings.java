@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.partition.settings;
 
+import io.mortise.spi.broker.Topic;
+
 /**
  * The settings of a topic for its object store.
  *
@@ -11,9 +13,28 @@ package io.mortise.kernel.partition.settings;
  *     the store
  * @param localRetentionMillis the maximum age of local records, or -1 for no limit
  * @param localRetentionBytes the maximum local size of a partition, or -1 for no limit
+ * @param packs true if broker nodes write to the store, and uploaded records leave the disks at
+ *     once
  */
 public record TierSettings(
-        boolean uploads, boolean discards, long localRetentionMillis, long localRetentionBytes) {
+        boolean uploads,
+        boolean discards,
+        long localRetentionMillis,
+        long localRetentionBytes,
+        boolean packs) {
     /** The settings of a topic that is not tiered. */
-    public static final TierSettings OFF = new TierSettings(false, false, -1, -1);
+    public static final TierSettings OFF = new TierSettings(false, false, -1, -1, false);
+
+    /** The settings of a topic on which {@code write.path=store} has an effect. */
+    public static final TierSettings PACKS = new TierSettings(true, false, -1, -1, true);
+
+    /**
+     * The settings of a log whose topic has ended the uploads before its last stub was uploaded.
+     */
+    static final TierSettings REMAINING_STUBS = new TierSettings(true, false, -1, -1, false);
+
+    /** Returns true if broker nodes write a topic's records to the object store. */
+    public static boolean isPacked(Topic topic) {
+        return topic instanceof GenerationalTopic it && it.tierSettings().packs();
+    }
 }

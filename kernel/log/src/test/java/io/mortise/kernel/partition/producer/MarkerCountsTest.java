@@ -5,11 +5,10 @@ package io.mortise.kernel.partition.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import org.junit.jupiter.api.Test;
-
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 final class MarkerCountsTest {
     private final MarkerCounts counts = new MarkerCounts();
@@ -42,7 +41,7 @@ final class MarkerCountsTest {
     void manyMarkersAreCountedExactlyUntilTheStartAdvancesAndCloselyAfterwards() {
         long end = add(20_000);
 
-        assertThat(counts.encodedBytes()).isEqualTo(4 + 16 * MarkerCounts.MAX_SAMPLES);
+        assertThat(counts.encodedBytes(true)).isEqualTo(4 + 16 * MarkerCounts.MAX_SAMPLES);
         assertThat(counts.between(0, end)).isEqualTo(20_000);
         for (long start = 0; start < end; start += 997) {
             counts.advanceStart(start);

@@ -176,8 +176,8 @@ public final class Backlogs {
     private boolean isCold(Backlog backlog) {
         Partition partition = queue.executor().partition(backlog.key());
         return partition != null
-                && Math.max(backlog.progress().looked(), partition.logStartOffset())
-                        < partition.localStartOffset();
+                && partition.mayReadRemotely(
+                        Math.max(backlog.progress().looked(), partition.logStartOffset()));
     }
 
     /** Recreates the backlogs of idle partitions whose topic was deleted, for cleanup. */

@@ -93,7 +93,9 @@ public final class RecoveryIndexing {
     private void add(PartitionKey key, long looked) {
         Topic topic = services.topics().find(key.topic());
         Partition partition = topic == null ? null : topic.partition(key.index());
-        if (partition != null && looked < partition.highWatermark()) {
+        if (partition != null
+                && looked < partition.highWatermark()
+                && !partition.mayReadRemotely(partition.localStartOffset())) {
             behind.computeIfAbsent(partition, _ -> new LongSummaryStatistics())
                     .accept(Math.max(looked, partition.localStartOffset()));
         }

@@ -17,7 +17,6 @@ import io.mortise.kernel.remote.TierService;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.spi.LogId;
-import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.plugin.Metrics;
 
@@ -51,10 +50,11 @@ final class ActiveTier implements TierEnvironment.Owner {
         this.config = node.core().config().remoteStorage();
     }
 
-    Registration start(AdminRouter router) {
-        if (!remote.isInUse()) {
+    /** Returns the running tasks, or null if the broker has no object store. */
+    @Nullable TierService start(AdminRouter router) {
+        if (!remote.isInUse() && packedBytes() == 0) {
             RemoteRoutes.add(router, node.topics(), null, Map::of);
-            return () -> {};
+            return null;
         }
         PluginEnvironment environment = node.core().environment();
         RemoteAccess access = remote.access();
@@ -83,8 +83,16 @@ final class ActiveTier implements TierEnvironment.Owner {
                 "mortise_remote_upload_lag_bytes",
                 "Size of the records of tiered topics that are not uploaded",
                 this::uploadLagBytes);
+        metrics.gauge(
+                "mortise_remote_packed_bytes",
+                "Size of the records that are read from packs",
+                this::packedBytes);
         RemoteRoutes.add(router, node.topics(), service, () -> status(service));
-        return service::close;
+        return node.core().closings().add(service, TierService::close);
+    }
+
+    private long packedBytes() {
+        return node.logs().tieredLogs().stream().mapToLong(TieredLog::packedBytes).sum();
     }
 
     private long uploadLagBytes() {
@@ -105,6 +113,7 @@ final class ActiveTier implements TierEnvironment.Owner {
                         .limit(MAX_TOPIC_WARNINGS);
         status.put("warnings", Stream.concat(condition.warnings().stream(), ofTopics).toList());
         status.put("remoteBytes", remote.access().storedBytes());
+        status.put("packedBytes", packedBytes());
         status.put("uploadLagBytes", uploadLagBytes());
         status.put("lastBackupTimestamp", lastBackupMillis);
         status.put("graceEndTimestamp", service.graceEndMillis());

@@ -9,13 +9,16 @@ import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.node.RemoteService;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.remote.RemoteAccess;
 import io.mortise.kernel.remote.StoreMonitor;
+import io.mortise.kernel.remote.TierService;
 import io.mortise.kernel.runtime.DiskFileLayer;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
 /** Connects a node to its object store, and runs tiering on the active node. */
 public final class ObjectStoreService implements RemoteService {
     private volatile @Nullable RemoteStorage storage;
+    private volatile @Nullable TierService tiering;
 
     @Override
     public int order() {
@@ -59,9 +63,29 @@ public final class ObjectStoreService implements RemoteService {
 
     @Override
     public void activate(ActiveNode node) {
-        node.core()
-                .closings()
-                .push(new ActiveTier(node, requireNonNull(storage)).start(node.admin()));
+        tiering = new ActiveTier(node, requireNonNull(storage)).start(node.admin());
+    }
+
+    @Override
+    public void openBrokerNode(BrokerNode node) {
+        NodeCore core = node.core();
+        var opened =
+                new RemoteStorage(
+                        core.environment(),
+                        core.plugins(),
+                        core.files(),
+                        core.config().remoteStorage());
+        storage = opened;
+        opened.registerActivators();
+    }
+
+    public RemoteAccess access() {
+        return requireNonNull(storage).access();
+    }
+
+    /** Returns the tasks of the active node, or null if it has no object store. */
+    public @Nullable TierService tiering() {
+        return tiering;
     }
 
     @Override

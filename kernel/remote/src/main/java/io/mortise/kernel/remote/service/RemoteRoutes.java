@@ -6,8 +6,10 @@ package io.mortise.kernel.remote.service;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.remote.LostRecords;
 import io.mortise.kernel.remote.Rebuild;
 import io.mortise.kernel.remote.TierService;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -16,6 +18,7 @@ import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -47,14 +50,7 @@ final class RemoteRoutes {
                 "POST",
                 "/remote/sync",
                 Right.toBroker(Operation.ALTER),
-                call -> {
-                    boolean takeOver = call.query("takeOver").flag("takeOver");
-                    long deleted = require(service).sync(takeOver).toCompletableFuture().join();
-                    String warning = require(service).newerObjects();
-                    return warning == null
-                            ? Map.of("deletedObjects", deleted)
-                            : Map.of("deletedObjects", deleted, "warning", warning);
-                });
+                call -> sync(require(service), router, call));
         router.route(
                 "POST",
                 "/remote/check",
@@ -69,6 +65,47 @@ final class RemoteRoutes {
                                 .rebuild(rebuildRequest(topics, call))
                                 .toCompletableFuture()
                                 .join());
+    }
+
+    private static Object sync(TierService service, AdminRouter router, AdminCall call) {
+        AdminCall.Query query = call.query("takeOver", "skipLost");
+        var lost = new LostRecords();
+        Map<String, Object> answer = new LinkedHashMap<>();
+        try {
+            answer.put(
+                    "deletedObjects",
+                    Stages.join(
+                            service.sync(
+                                            query.flag("takeOver"),
+                                            query.flag("skipLost") ? lost : null)
+                                    .toCompletableFuture()));
+        } catch (RefusedException failed) {
+            throw lost.count() == 0
+                    ? failed
+                    : new RefusedException(
+                            failed.refusal().reason(),
+                            failed.refusal().message()
+                                    + ". "
+                                    + lost.count()
+                                    + " records were given up before; the audit log names them");
+        } finally {
+            lost.ranges()
+                    .forEach(
+                            range ->
+                                    router.audit()
+                                            .record(call.change("SkipLostRecords", range))
+                                            .toCompletableFuture()
+                                            .join());
+        }
+        if (query.flag("skipLost")) {
+            answer.put("lostRecords", lost.count());
+            answer.put("lost", lost.ranges());
+        }
+        String warning = service.newerObjects();
+        if (warning != null) {
+            answer.put("warning", warning);
+        }
+        return answer;
     }
 
     private static Rebuild.Request rebuildRequest(BrokerTopics topics, AdminCall call) {

@@ -55,6 +55,7 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
                 new RemoteAccess(
                         environment.metadata(),
                         environment.clock(),
+                        environment.scheduler(),
                         environment.metrics().kernel(),
                         this::absence);
         this.monitor = new StoreMonitor(access, environment.clock());
@@ -77,9 +78,13 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
                         PROBE_NANOS);
     }
 
-    void startPlugins() throws InterruptedException {
+    void registerActivators() {
         plugins.register(new ObjectStoreActivator(environment, store, access.store()));
         plugins.register(this);
+    }
+
+    void startPlugins() throws InterruptedException {
+        registerActivators();
         plugins.start(PLUGINS);
     }
 

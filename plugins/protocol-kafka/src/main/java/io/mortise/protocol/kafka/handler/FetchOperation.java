@@ -209,7 +209,7 @@ final class FetchOperation {
             take(slot, cached);
             return true;
         }
-        if (offset < log.localStartOffset()) {
+        if (log.mayReadRemotely(offset)) {
             readCold(slot, log, maxBytes);
             return true;
         }

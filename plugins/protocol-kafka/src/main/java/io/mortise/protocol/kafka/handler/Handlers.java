@@ -11,6 +11,8 @@ import io.mortise.protocol.kafka.share.ShareSessions;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 
+import org.apache.kafka.common.message.ProduceRequestData;
+
 /** Registers the request handlers of the supported APIs. */
 public final class Handlers {
     private Handlers() {}
@@ -64,7 +66,10 @@ public final class Handlers {
         return apis;
     }
 
-    /** Builds the table of a broker node, which logs clients in and serves their fetches. */
+    /**
+     * Builds the table of a broker node, which logs clients in, and serves their fetches and
+     * produce requests.
+     */
     public static ApiTable ofBrokerNode(
             StatelessProtocolContext context, Services services, FetchSessions sessions) {
         ApiTable apis = new ApiTable();
@@ -75,6 +80,8 @@ public final class Handlers {
                 .add(Api.SASL_HANDSHAKE, new SaslHandshakeHandler())
                 .add(Api.SASL_AUTHENTICATE, new SaslAuthenticateHandler())
                 .add(Api.API_VERSIONS, new ApiVersionsHandler(apis))
+                .<ProduceRequestData>addForwarding(
+                        Api.PRODUCE, request -> StreamedProduce.handle(context, services, request))
                 .forwardOthers(context);
     }
 

@@ -89,7 +89,7 @@ final class ProduceOperation implements Runnable {
         this.topics = request.message().topicData().iterator();
     }
 
-    private static @Nullable AckLevel level(short acks) {
+    static @Nullable AckLevel level(short acks) {
         return switch (acks) {
             case ACKS_NONE -> AckLevel.SEQUENCED;
             case ACKS_LEADER -> AckLevel.WRITTEN;
@@ -106,7 +106,7 @@ final class ProduceOperation implements Runnable {
             }
         }
         if (transaction != null) {
-            transaction.leave();
+            transaction.write.leave();
         }
         request.releaseFrame();
         if (stalled) {
@@ -174,7 +174,12 @@ final class ProduceOperation implements Runnable {
         RecordRules rules = RecordRules.of(known, now);
         ProducedBatch.Fault fault = ProducedBatch.validate(bytes, request.version(), rules);
         if (fault == null && bytes != null) {
-            fault = TransactionalProduce.validate(transaction, known, data.index(), bytes);
+            fault =
+                    TransactionalWrite.validate(
+                            transaction == null ? null : transaction.write,
+                            known,
+                            data.index(),
+                            bytes);
         }
         if (fault != null || bytes == null) {
             return refuse(
@@ -298,7 +303,7 @@ final class ProduceOperation implements Runnable {
             topicResponse.partitionResponses().add(answer);
             connection.traffic().publishes().add(batchRecords);
             if (transaction != null) {
-                transaction.appended(to, answer.index());
+                transaction.write.appended(to, answer.index());
             }
             if (admitted != null) {
                 hold(admitted, answer);
@@ -329,9 +334,13 @@ final class ProduceOperation implements Runnable {
         if (spans != null) {
             spans.completed(UNKNOWN_OFFSET, refusal);
         }
+        return refuse(error(refusal), refusal.message());
+    }
+
+    static Errors error(Refusal refusal) {
         Errors error = RefusalErrors.of(refusal);
         boolean notOpen = error == Errors.LEADER_NOT_AVAILABLE; // not a valid error for Produce
-        return refuse(notOpen ? Errors.NOT_LEADER_OR_FOLLOWER : error, refusal.message());
+        return notOpen ? Errors.NOT_LEADER_OR_FOLLOWER : error;
     }
 
     private void hold(HeldMessages.Admitted records, PartitionProduceResponse answer) {

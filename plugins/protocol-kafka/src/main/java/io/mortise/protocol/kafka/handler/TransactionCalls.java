@@ -9,6 +9,7 @@ import io.mortise.protocol.kafka.coordinator.Transactions;
 import io.mortise.protocol.kafka.coordinator.Transactions.Admission;
 import io.mortise.protocol.kafka.coordinator.Transactions.Outcome;
 import io.mortise.protocol.kafka.session.Request;
+import io.mortise.spi.TenantId;
 
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -53,11 +54,27 @@ record TransactionCalls(TransactionCoordinators coordinators) {
             TransactionalProducer producer,
             Collection<TopicPartition> partitions,
             boolean enlist) {
-        if (!Access.writeTransaction(request.connection().identity(), producer.transactionalId())) {
+        return admit(
+                Services.tenant(request.connection()),
+                Access.writeTransaction(
+                        request.connection().identity(), producer.transactionalId()),
+                producer,
+                partitions,
+                enlist);
+    }
+
+    CompletableFuture<Admission> admit(
+            TenantId tenant,
+            boolean allowed,
+            TransactionalProducer producer,
+            Collection<TopicPartition> partitions,
+            boolean enlist) {
+        if (!allowed) {
             return CompletableFuture.completedFuture(
                     new Admission(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null));
         }
-        return coordinator(request)
+        return coordinators
+                .of(tenant)
                 .thenCompose(it -> it.admit(producer, partitions, enlist))
                 .exceptionally(thrown -> new Admission(Transactions.errorOf(thrown), null));
     }
@@ -89,11 +106,11 @@ record TransactionCalls(TransactionCoordinators coordinators) {
      * @param abortableFrom the first version with TRANSACTION_ABORTABLE (KIP-890)
      * @param later the error that makes the client retry this request
      */
-    static Errors ofWrite(Errors error, Request<?> request, int abortableFrom, Errors later) {
+    static Errors ofWrite(Errors error, short version, int abortableFrom, Errors later) {
         return switch (error) {
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
             case TRANSACTION_ABORTABLE ->
-                    request.version() < abortableFrom ? Errors.INVALID_TXN_STATE : error;
+                    version < abortableFrom ? Errors.INVALID_TXN_STATE : error;
             case CONCURRENT_TRANSACTIONS,
                     COORDINATOR_LOAD_IN_PROGRESS,
                     COORDINATOR_NOT_AVAILABLE,

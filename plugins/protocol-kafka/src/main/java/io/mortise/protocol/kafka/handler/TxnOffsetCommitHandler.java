@@ -107,7 +107,7 @@ final class TxnOffsetCommitHandler extends GroupHandler<TxnOffsetCommitRequestDa
                                 Errors error =
                                         TransactionCalls.ofWrite(
                                                 admission.error(),
-                                                request,
+                                                request.version(),
                                                 WITH_ABORTABLE,
                                                 Errors.COORDINATOR_NOT_AVAILABLE);
                                 return CompletableFuture.completedFuture(

@@ -63,7 +63,7 @@ public final class DelayHeaders {
         return headers;
     }
 
-    boolean seen() {
+    public boolean seen() {
         return seen;
     }
 

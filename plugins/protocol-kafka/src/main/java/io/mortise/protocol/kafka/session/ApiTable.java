@@ -18,7 +18,7 @@ import java.util.List;
  * accepted.
  */
 public final class ApiTable {
-    /** An API and its handler, which may only forward its requests to the active node. */
+    /** An API and its handler, which may forward its requests to the active node. */
     public record Entry(Api api, RequestHandler<ApiMessage> handler, boolean forwarded) {}
 
     private final @Nullable Entry[] byKey = new @Nullable Entry[128];
@@ -28,6 +28,15 @@ public final class ApiTable {
     @SuppressWarnings("unchecked") // the API key determines the message class
     public <Q extends ApiMessage> ApiTable add(Api api, RequestHandler<Q> handler) {
         return add(new Entry(api, (RequestHandler<ApiMessage>) handler, false));
+    }
+
+    /**
+     * Registers a handler that may forward its requests, and that charges the others to the quotas
+     * by itself.
+     */
+    @SuppressWarnings("unchecked") // the API key determines the message class
+    public <Q extends ApiMessage> ApiTable addForwarding(Api api, RequestHandler<Q> handler) {
+        return add(new Entry(api, (RequestHandler<ApiMessage>) handler, true));
     }
 
     private ApiTable add(Entry entry) {

@@ -91,6 +91,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private boolean inputEnded;
     private boolean outlastsInput;
     private @Nullable Forwarder forwarder;
+    private @Nullable ProduceRoute produceRoute;
     private @Nullable RequestHeader lastHeader;
 
     /** Creates the handler for an accepted connection. */
@@ -198,7 +199,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
      * loop.
      */
     public boolean isNextToSend(Request<?> request) {
-        return request.equals(waiting.peek()) && connection.channel().isWritable();
+        return isOldest(request) && connection.channel().isWritable();
     }
 
     /**
@@ -269,6 +270,19 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
                 && (stalls == 0 || (forwarder != null && forwarder.connectsForResponse()))) {
             fail("the client closed the connection");
         }
+    }
+
+    /** Returns the route of the produce requests on a broker node. */
+    public ProduceRoute produceRoute(StatelessProtocolContext context) {
+        if (produceRoute == null) {
+            produceRoute = new ProduceRoute(this, context, throttle);
+        }
+        return produceRoute;
+    }
+
+    /** Returns true if all earlier requests are answered. */
+    boolean isOldest(Request<?> request) {
+        return request.equals(waiting.peek());
     }
 
     void forward(StatelessProtocolContext context, Request<?> request) {

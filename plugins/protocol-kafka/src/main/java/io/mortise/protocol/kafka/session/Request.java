@@ -234,7 +234,8 @@ public final class Request<Q extends ApiMessage> {
         return answered;
     }
 
-    int frameBytes() {
+    /** Returns the size of the request without its length. */
+    public int frameBytes() {
         return frameBytes;
     }
 

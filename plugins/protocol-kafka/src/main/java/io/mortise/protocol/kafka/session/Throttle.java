@@ -94,6 +94,19 @@ final class Throttle {
         working = false;
     }
 
+    /** Returns true if one of Kafka's quotas limits a produce request. */
+    boolean hasProduceQuota(Request<?> request) {
+        return applies(request.header().clientId()) && (produced != null || time != null);
+    }
+
+    /** Charges the tenant for a produce request that a broker node does not forward. */
+    void appending(Request<?> request) {
+        if (tenant.quota().isLimited()) {
+            request.throttleBy(this);
+            tenant.produced(request.frameBytes());
+        }
+    }
+
     private boolean applies(String id) {
         Principal who = connection.identity().principal();
         if (version != quotas.version() || !clientId.equals(id) || !principal.equals(who)) {

@@ -1,0 +1,31 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.node;
+
+import io.mortise.spi.protocol.AppendStream;
+import io.mortise.spi.protocol.Connection;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The service through which the plugins of a broker node append. */
+public interface AppendService extends NodeService {
+    /** The stream of a node without this service, whose plugins forward their requests. */
+    AppendStream UNAVAILABLE =
+            new AppendStream() {
+                @Override
+                public boolean isAvailable() {
+                    return false;
+                }
+
+                @Override
+                public boolean offer(
+                        AppendStream.Append append,
+                        Consumer<List<AppendStream.Result>> done,
+                        Runnable retry) {
+                    throw NodeServices.missing("a plugin appends on a broker node", "ingest");
+                }
+            };
+
+    AppendStream openAppends(String pluginId, Connection client);
+}

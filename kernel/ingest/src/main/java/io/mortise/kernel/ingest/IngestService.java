@@ -1,0 +1,67 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.ingest;
+
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.AppendService;
+import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.RemoteService;
+import io.mortise.spi.protocol.AppendStream;
+import io.mortise.spi.protocol.Connection;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the lanes to a broker node, and their intakes to the active node. It stays idle without the
+ * module of the object store.
+ */
+public final class IngestService implements AppendService {
+    private volatile @Nullable NodeLanes lanes;
+    private volatile @Nullable NodeIntakes intakes;
+
+    @Override
+    public int order() {
+        return 30;
+    }
+
+    @Override
+    public void activate(ActiveNode node) {
+        ClusterNode cluster = node.cluster();
+        if (cluster != null && hasRemote(node.core())) {
+            intakes = new NodeIntakes(node, cluster.brokers());
+        }
+    }
+
+    private static boolean hasRemote(NodeCore node) {
+        return node.services().find(RemoteService.class) != null;
+    }
+
+    @Override
+    public void serve(int nodeId, NodeStream stream, Runnable flush) {
+        if (intakes != null) {
+            intakes.serve(nodeId, stream, flush);
+        }
+    }
+
+    @Override
+    public void openBrokerNode(BrokerNode node) {
+        if (hasRemote(node.core())) {
+            lanes = new NodeLanes(node);
+        }
+    }
+
+    @Override
+    public void connected(NodeStream stream) {
+        if (lanes != null) {
+            lanes.connected(stream);
+        }
+    }
+
+    @Override
+    public AppendStream openAppends(String pluginId, Connection client) {
+        return lanes == null ? UNAVAILABLE : lanes.openAppends(pluginId, client);
+    }
+}

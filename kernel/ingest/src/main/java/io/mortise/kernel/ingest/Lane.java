@@ -1,0 +1,305 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.ingest;
+
+import io.mortise.kernel.delivery.publish.LaneMessage;
+import io.mortise.kernel.delivery.publish.MessageLane;
+import io.mortise.kernel.ingest.IngestFrames.Append;
+import io.mortise.kernel.ingest.IngestFrames.Appended;
+import io.mortise.kernel.ingest.IngestFrames.Group;
+import io.mortise.kernel.ingest.LaneFrame.State;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Request;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.PublishCallback;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Collects the appends of all clients of a broker node in frames. It puts several packs at a time,
+ * and sends the frames in the order in which it has closed them. A lane ends with its stream.
+ * Thread-safe; callbacks run under its lock, and must only hand a task over.
+ */
+final class Lane implements MessageLane {
+    /** The number of the lane whose batches are all inline. */
+    static final int MEMBERS = 0;
+
+    static final int STORE = 1;
+
+    private static final int MAX_PUTS = 4;
+    private static final int MAX_PACK_BYTES = 8 << 20;
+
+    /** With fewer frames in flight, one without a pack does not wait for further batches. */
+    private static final int FEW_FRAMES = 4;
+
+    private static final long INLINE_LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int MAX_INLINE_BYTES = 256 << 10;
+
+    /** Frames share the stream with heartbeats and sessions. */
+    private static final int MAX_SENT_BYTES = 8 << 20;
+
+    private static final int MAX_SENT_FRAMES = 256;
+
+    /** A frame whose stubs were refused this often goes inline. */
+    private static final int MAX_REFUSALS = 2;
+
+    /** While rewrites are behind, a put is followed by a pause of this many times its duration. */
+    private static final int PAUSE_FACTOR = 2;
+
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private final LaneContext context;
+    private final @Nullable PackStore store;
+    private final BiConsumer<Request, NodeStream.Callback> stream;
+
+    // Guarded by this.
+    private final TreeMap<Long, LaneFrame> unsent = new TreeMap<>();
+    private final Set<LaneFrame> sent = new LinkedHashSet<>();
+    private final List<Runnable> awaitingRoom = new ArrayList<>();
+    private LaneFrame open = new LaneFrame(0);
+    private long openedNanos;
+    private long closedBytes;
+    private long sentBytes;
+    private long nextFallbackNanos;
+    private long nextPutNanos;
+    private boolean rewritesBehind;
+    private boolean closed;
+
+    /** The time of the earliest pending timer, or null. */
+    private @Nullable Long wakeNanos;
+
+    /** Creates the lane {@link #STORE}, or {@link #MEMBERS} without a store. */
+    Lane(
+            LaneContext context,
+            @Nullable PackStore store,
+            BiConsumer<Request, NodeStream.Callback> stream) {
+        this.context = context;
+        this.store = store;
+        this.stream = stream;
+        this.nextFallbackNanos = context.clock().nanoTime();
+        this.nextPutNanos = nextFallbackNanos;
+    }
+
+    @Override
+    public boolean packs(TopicId topic) {
+        return context.packed().test(topic);
+    }
+
+    @Override
+    public synchronized boolean hasRoom(Runnable otherwise) {
+        // A slowed lane must not queue more than it answers within the timeouts of clients.
+        long limit =
+                store != null && !store.isReady()
+                        ? 2 * context.config().fallbackBytesPerSecond()
+                        : rewritesBehind ? MAX_PACK_BYTES : Long.MAX_VALUE;
+        boolean room =
+                closed || closedBytes + open.sizeBytes() < Math.min(limit, context.maxBytes());
+        if (!room) {
+            awaitingRoom.add(otherwise);
+        }
+        return room;
+    }
+
+    @Override
+    public synchronized void add(LaneMessage message, PublishCallback done) {
+        if (closed) {
+            done.completed(UNSENT);
+        } else {
+            openFrame().add(message, done);
+            advance();
+        }
+    }
+
+    synchronized void add(Submission request) {
+        if (closed) {
+            request.fail(UNSENT);
+        } else {
+            openFrame().add(request);
+            advance();
+        }
+    }
+
+    private LaneFrame openFrame() {
+        openedNanos = open.sizeBytes() == 0 ? context.clock().nanoTime() : openedNanos;
+        return open;
+    }
+
+    private synchronized void advance() {
+        do {
+            prepareFirstFrames();
+        } while (!closed && (sendFirstFrame() || closeOpenFrame()));
+    }
+
+    private int maxPuts() {
+        return rewritesBehind ? 1 : MAX_PUTS;
+    }
+
+    /** A frame that could not proceed anyway stays open until it is full. */
+    private boolean closeOpenFrame() {
+        boolean packs = store != null && store.isReady();
+        long lingerNanos =
+                packs
+                        ? TimeUnit.MILLISECONDS.toNanos(context.config().flushMillis())
+                        : sent.size() < FEW_FRAMES ? 0 : INLINE_LINGER_NANOS;
+        boolean due =
+                open.sizeBytes()
+                                >= (packs
+                                        ? Math.min(MAX_PACK_BYTES, context.maxBytes() / 2)
+                                        : MAX_INLINE_BYTES)
+                        || (open.sizeBytes() > 0
+                                && unsent.size() < maxPuts()
+                                && hasCome(openedNanos + lingerNanos));
+        if (due) {
+            open.finishRound();
+            unsent.put(open.number, open);
+            closedBytes += open.sizeBytes();
+            open = new LaneFrame(open.number + 1);
+        }
+        return due;
+    }
+
+    private void prepareFirstFrames() {
+        Iterator<LaneFrame> frames = unsent.values().iterator();
+        for (int i = 0; i < maxPuts() && frames.hasNext(); i++) {
+            LaneFrame frame = frames.next();
+            if (frame.state == State.WAITING && (!rewritesBehind || hasCome(nextPutNanos))) {
+                prepare(frame);
+            }
+        }
+    }
+
+    private void prepare(LaneFrame frame) {
+        if (store == null) {
+            frame.inline(0);
+            return;
+        }
+        List<Group> groups = frame.wholeGroups();
+        var pack = new Pack(groups, context.packed());
+        if (pack.batchBytes() == 0 || !store.isReady() || frame.refusals >= MAX_REFUSALS) {
+            frame.inline(pack.batchBytes());
+            return;
+        }
+        frame.state = State.PUTTING;
+        long startNanos = context.clock().nanoTime();
+        new PackPut(pack, groups, store, context.scheduler())
+                .start()
+                .thenAcceptAsync(
+                        stubs -> putEnded(frame, stubs, pack.batchBytes(), startNanos),
+                        context.scheduler()::execute);
+    }
+
+    private synchronized void putEnded(
+            LaneFrame frame, Optional<List<Group>> stubs, int bytes, long startNanos) {
+        long now = context.clock().nanoTime();
+        nextPutNanos = now + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - startNanos));
+        stubs.ifPresentOrElse(it -> frame.packed(it, bytes), () -> frame.inline(bytes));
+        advance();
+    }
+
+    private boolean sendFirstFrame() {
+        LaneFrame frame = unsent.isEmpty() ? null : unsent.firstEntry().getValue();
+        if (frame == null
+                || frame.state != State.READY
+                || sentBytes >= MAX_SENT_BYTES
+                || sent.size() >= MAX_SENT_FRAMES) {
+            return false;
+        }
+        if (frame.fallbackBytes() > 0) {
+            if (!hasCome(nextFallbackNanos)) {
+                return false;
+            }
+            nextFallbackNanos =
+                    context.clock().nanoTime()
+                            + TimeUnit.SECONDS.toNanos(frame.fallbackBytes())
+                                    / context.config().fallbackBytesPerSecond();
+        }
+        Append request = frame.send(store == null ? MEMBERS : STORE);
+        unsent.remove(frame.number);
+        sent.add(frame);
+        sentBytes += frame.sentBytes();
+        stream.accept(request, (body, refusal) -> answered(frame, body, refusal));
+        return true;
+    }
+
+    private synchronized void answered(LaneFrame frame, ByteBuf body, @Nullable Refusal refusal) {
+        if (closed || NodeStream.BROKEN.equals(refusal)) {
+            close();
+            return;
+        }
+        sent.remove(frame);
+        sentBytes -= frame.sentBytes();
+        if (refusal == null) {
+            Appended response = Appended.read(body);
+            rewritesBehind = store != null && response.rewritesBehind();
+            closedBytes -= frame.sizeBytes();
+            frame.complete(response.results(), context.counters());
+            signalRoom();
+        } else {
+            repeat(frame, refusal);
+        }
+        advance();
+    }
+
+    /**
+     * The active node has appended nothing of a refused frame, and refuses the later ones until it
+     * returns.
+     */
+    private void repeat(LaneFrame frame, Refusal refusal) {
+        unsent.put(frame.number, frame);
+        boolean onlyOutOfTurn = refusal.reason() == Reason.OUT_OF_ORDER_SEQUENCE;
+        frame.state = onlyOutOfTurn ? State.READY : State.WAITING;
+        frame.refusals += onlyOutOfTurn ? 0 : 1;
+        if (store != null && refusal.reason() == Reason.REMOTE_UNAVAILABLE) {
+            store.failed(refusal.message());
+        }
+    }
+
+    /** Returns true if a time has come. Otherwise the lane advances then. */
+    private boolean hasCome(long nanos) {
+        long left = nanos - context.clock().nanoTime();
+        if (left > 0 && (wakeNanos == null || nanos - wakeNanos < 0)) {
+            wakeNanos = nanos;
+            context.scheduler().schedule(() -> wake(nanos), left);
+        }
+        return left <= 0;
+    }
+
+    private synchronized void wake(long nanos) {
+        if (wakeNanos != null && wakeNanos == nanos) {
+            wakeNanos = null;
+            advance();
+        }
+    }
+
+    private void signalRoom() {
+        awaitingRoom.forEach(Runnable::run);
+        awaitingRoom.clear();
+    }
+
+    /** Fails the unanswered and all later appends. */
+    synchronized void close() {
+        if (!closed) {
+            closed = true;
+            sent.forEach(LaneFrame::fail);
+            unsent.values().forEach(LaneFrame::fail);
+            open.fail();
+            sent.clear();
+            unsent.clear();
+            open = new LaneFrame(0);
+            signalRoom();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.ingest;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.ingest.IngestFrames.StoreState;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.remote.PackWriter;
+import io.mortise.kernel.remote.service.ObjectStoreService;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.AppendStream;
+import io.mortise.spi.protocol.Connection;
+import io.netty.channel.Channel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Gives a broker node lanes for each of its streams, once the feature level and the active node
+ * allow frames. Thread-safe.
+ */
+final class NodeLanes {
+    private static final long MAX_LANE_BYTES = 64 << 20;
+
+    private final BrokerNode node;
+    private final LaneContext context;
+    private final PackWriter writer;
+    private final AtomicLong clients = new AtomicLong();
+    private volatile ClientAppends.@Nullable Lanes lanes;
+
+    NodeLanes(BrokerNode node) {
+        PluginEnvironment environment = node.core().environment();
+        this.node = node;
+        this.writer =
+                new PackWriter(
+                        requireNonNull(node.core().services().find(ObjectStoreService.class))
+                                .access(),
+                        environment.random());
+        this.context =
+                new LaneContext(
+                        environment.clock(),
+                        environment.scheduler(),
+                        this::isPacked,
+                        node.core().config().remoteStorage(),
+                        Math.min(MAX_LANE_BYTES, Runtime.getRuntime().maxMemory() / 16),
+                        LaneContext.Counters.in(environment.metrics().kernel()));
+    }
+
+    private boolean isPacked(TopicId id) {
+        Topic topic = node.delivery().topics().find(id);
+        return topic != null && TierSettings.isPacked(topic);
+    }
+
+    /** Called on the stream's event loop. */
+    void connected(NodeStream stream) {
+        stream.call(Signal.SYNC, (_, _) -> announce(stream));
+    }
+
+    private void announce(NodeStream stream) {
+        if (stream.isClosed()) {
+            return;
+        }
+        if (!stream.supports(Op.APPEND)) {
+            var _ = stream.loop().schedule(() -> announce(stream), 1, TimeUnit.SECONDS);
+            return;
+        }
+        stream.call(
+                new StoreState(
+                        context.config().store() == null
+                                ? "its mortise.yaml has no section remoteStorage"
+                                : "its store is being checked"),
+                (_, refusal) -> {
+                    if (refusal == null) {
+                        open(stream);
+                    }
+                });
+    }
+
+    private void open(NodeStream stream) {
+        var store = new ConfirmedStore(writer, stream, context.scheduler());
+        var opened =
+                new ClientAppends.Lanes(
+                        new Lane(context, null, stream::call),
+                        new Lane(context, store, stream::call));
+        lanes = opened;
+        stream.onClose(
+                () -> {
+                    lanes = null;
+                    opened.members().close();
+                    opened.store().close();
+                });
+        node.sessions().use(stream, opened.store());
+        if (context.config().store() != null) {
+            node.mirrors().use(store);
+            context.scheduler().execute(store::check);
+        }
+    }
+
+    AppendStream openAppends(String pluginId, Connection client) {
+        Channel channel = client.channel();
+        var appends =
+                new ClientAppends(
+                        clients.incrementAndGet(),
+                        RunningProtocols.name(pluginId),
+                        channel.eventLoop(),
+                        () -> {
+                            var _ = channel.close();
+                        },
+                        () -> lanes);
+        var _ = channel.closeFuture().addListener(_ -> appends.closed());
+        return appends;
+    }
+}

@@ -1,0 +1,121 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.remote;
+
+import io.mortise.kernel.record.BatchFormat;
+import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.StoredPrefix;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Stored batches of one partition, laid out with room for the bodies of their stubs. {@link
+ * PackReader} fills those in.
+ */
+final class JoinedBatches {
+    /** The place of one stub's batch. One thread fills it. */
+    static final class Slot {
+        final BatchStub stub;
+        private final int index;
+        private final ByteBuf batch;
+
+        /** Why the body is absent, or null once it is filled in. */
+        private @Nullable String loss = "is missing";
+
+        private Slot(BatchStub stub, int index, ByteBuf batch) {
+            this.stub = stub;
+            this.index = index;
+            this.batch = batch;
+        }
+
+        /**
+         * Takes the body from a part of its pack that begins at a position. Returns false if it is
+         * damaged there.
+         */
+        boolean fill(byte[] part, int position) {
+            if (loss != null) {
+                loss = stub.restore(batch, part, stub.position() - position) ? null : "is damaged";
+            }
+            return loss == null;
+        }
+
+        String describeLoss() {
+            return "the pack %s with the offsets %d to %d %s"
+                    .formatted(StoreKeys.ofPack(stub.pack()), baseOffset(), endOffset() - 1, loss);
+        }
+
+        long baseOffset() {
+            return BatchFormat.baseOffset(batch, 0);
+        }
+
+        long endOffset() {
+            return BatchFormat.nextOffset(batch, 0);
+        }
+    }
+
+    final List<Slot> slots = new ArrayList<>();
+    private final ByteBuf whole;
+
+    JoinedBatches(ByteBuf stored) {
+        whole = Unpooled.wrappedBuffer(new byte[StoredPrefix.wholeBytesOf(stored)]);
+        int index = 0;
+        for (int at = 0; at < stored.writerIndex(); at += BatchFormat.sizeBytes(stored, at)) {
+            int size = BatchStub.wholeBytes(stored, at);
+            boolean stub = BatchStub.isStub(stored, at);
+            whole.setBytes(index, stored, at, stub ? BatchFormat.HEADER_BYTES : size);
+            if (stub) {
+                slots.add(
+                        new Slot(
+                                BatchStub.read(stored, at),
+                                index,
+                                Unpooled.wrappedBuffer(whole.array(), index, size)));
+            }
+            index += size;
+        }
+    }
+
+    List<Slot> lost() {
+        return slots.stream().filter(it -> it.loss != null).toList();
+    }
+
+    /** Throws if a body is lost. */
+    void requireAll() throws IOException {
+        if (!lost().isEmpty()) {
+            throw new IOException(
+                    lost().getFirst().describeLoss()
+                            + ". Restore that object, or give its records up with 'mortise remote"
+                            + " sync --skip-lost'");
+        }
+    }
+
+    /** Returns the batches before the first lost body, and throws if there are none. */
+    ByteBuffer beforeLoss() throws IOException {
+        int end = lost().isEmpty() ? whole.capacity() : lost().getFirst().index;
+        if (end == 0) {
+            requireAll();
+        }
+        return whole.nioBuffer(0, end);
+    }
+
+    /** Returns all batches, with empty ones for the lost bodies. */
+    ByteBuffer skippingLost() {
+        if (lost().isEmpty()) {
+            return whole.nioBuffer();
+        }
+        ByteBuf rest = Unpooled.buffer(whole.capacity());
+        int from = 0;
+        for (Slot slot : lost()) {
+            rest.writeBytes(whole, from, slot.index - from)
+                    .writeBytes(slot.stub.withoutRecords(slot.batch, 0));
+            from = slot.index + slot.batch.capacity();
+        }
+        return rest.writeBytes(whole, from, whole.capacity() - from).nioBuffer();
+    }
+}

@@ -1,0 +1,62 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.remote;
+
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.spi.tiered.Manifest;
+import io.mortise.spi.tiered.RemoteLog;
+import io.netty.buffer.ByteBuf;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * An upload of batches among which are stubs. Any node with the store can make it.
+ *
+ * @param start the start offset of the root with the manifest
+ * @param version the version of the active node's metadata
+ * @param epoch the epoch of its claim
+ * @param batches they stand for the offsets from {@code from} to {@code to} (exclusive)
+ */
+public record Rewrite(
+        PartitionKey partition,
+        Manifest manifest,
+        long start,
+        long version,
+        long epoch,
+        long from,
+        long to,
+        ByteBuf batches) {
+    /** The order of the bodies in a pack. */
+    public static final Comparator<PartitionKey> PACK_ORDER =
+            Comparator.comparing((PartitionKey it) -> it.topic().uuid())
+                    .thenComparingInt(PartitionKey::index);
+
+    /** The number of partitions that one node writes at a time for a request. */
+    static final int PARALLEL = 16;
+
+    /** Reads the bodies of several rewrites together. Blocks. */
+    static List<JoinedBatches> join(RemoteAccess access, List<Rewrite> rewrites)
+            throws IOException {
+        List<JoinedBatches> joined =
+                rewrites.stream().map(it -> new JoinedBatches(it.batches)).toList();
+        access.packs.fill(joined, false);
+        return joined;
+    }
+
+    /** Writes the objects. Blocks. */
+    RemoteLog.Revision upload(RemoteAccess access, JoinedBatches joined, boolean skipsLost)
+            throws IOException {
+        if (!skipsLost) {
+            joined.requireAll();
+        }
+        return access.tier()
+                .log(
+                        StoreKeys.ofPartition(partition.topic(), partition.index()),
+                        manifest,
+                        start,
+                        version)
+                .replace(from, to, joined.skippingLost(), epoch);
+    }
+}

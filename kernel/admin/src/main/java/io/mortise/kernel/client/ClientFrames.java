@@ -8,19 +8,16 @@ import io.mortise.kernel.link.Body;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Request;
 import io.mortise.kernel.link.Wire;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.ConnectedClient.Activity;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.NetUtil;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The bodies with which the active node administers the clients of a broker node. */
 final class ClientFrames {
@@ -196,16 +193,12 @@ final class ClientFrames {
     }
 
     private static ByteBuf putPrincipal(ByteBuf out, @Nullable Principal principal) {
-        out.writeBoolean(principal != null);
-        return principal == null
-                ? out
-                : Wire.putText(Wire.putText(out, principal.tenant().name()), principal.name())
-                        .writeBoolean(principal.anonymous());
+        return Wire.putNullable(out, principal, Wire::putPrincipal);
     }
 
     private static @Nullable Principal getPrincipal(ByteBuf in) {
         return in.readBoolean()
-                ? new Principal(new TenantId(Wire.getText(in)), Wire.getText(in), in.readBoolean())
+                ? Wire.getPrincipal(in)
                 : null;
     }
 }

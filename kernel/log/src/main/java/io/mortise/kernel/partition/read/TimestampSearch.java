@@ -17,7 +17,6 @@ import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogStorage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,6 +38,9 @@ final class TimestampSearch {
     private long offset = -1;
     private long timestampMillis = -1;
     private int leaderEpoch = -1;
+
+/** True if the greatest timestamp so far is that of a stub, whose body has not been read. */
+private boolean inStub;
 
     TimestampSearch(LogStateMachine log, LogReads reads, ColdReads cold, PartitionContext context) {
         this.log = log;
@@ -94,7 +96,8 @@ final class TimestampSearch {
             }
         }
         scan(storedEnd, log.highWatermark(), this::keepGreatest);
-        greatestInCold(localStart);
+        if (inStub) { lookInsideStub(offset, timestampMillis); }
+greatestInCold(localStart);
     }
 
     /**
@@ -177,9 +180,9 @@ final class TimestampSearch {
                 greatest > timestampMillis
                         || (greatest == timestampMillis
                                 && BatchHeader.baseOffset(batches, at) < offset);
-        if (better) {
-            lookInside(batches, at, greatest);
-        }
+        if (better && BatchStub.isStub(batches, at) && BatchHeader.baseOffset(batches, at) >= log.logStartOffset()) {
+    inStub = true; offset = BatchHeader.baseOffset(batches, at); timestampMillis = greatest; leaderEpoch = BatchHeader.leaderEpoch(batches, at);
+} else if (better && lookInside(batches, at, greatest)) { inStub = false; }
         return false;
     }
 
@@ -188,10 +191,7 @@ final class TimestampSearch {
             return false;
         }
         if (BatchStub.isStub(batches, at)) {
-            try (FetchedBatches whole =
-                    reads.readNow(BatchHeader.lastOffset(batches, at), 1, Visibility.COMMITTED)) {
-                return look(whole, (joined, index) -> lookInside(joined, index, wanted));
-            }
+            return lookInsideStub(BatchHeader.lastOffset(batches, at), wanted);
         }
         int size = BatchHeader.sizeInBytes(batches, at);
         ByteBuf batch = Unpooled.wrappedBuffer(batches.slice(at, size));
@@ -221,7 +221,11 @@ final class TimestampSearch {
         }
     }
 
-    private boolean lookAtRecords(ByteBuffer batches, int at, long wanted) {
+    private boolean lookInsideStub(long stubOffset, long wanted) throws IOException {
+    try (FetchedBatches whole = reads.readNow(stubOffset, 1, Visibility.COMMITTED)) { return look(whole, (joined, at) -> lookInside(joined, at, wanted)); }
+}
+
+private boolean lookAtRecords(ByteBuffer batches, int at, long wanted) {
         while (cursor.next()) {
             if (cursor.timestampMillis() >= wanted && cursor.offset() >= log.logStartOffset()) {
                 offset = cursor.offset();

@@ -120,7 +120,8 @@ final class RemoteCommands {
                 throw CommandFailure.refused(
                         problems.size()
                                 + " missing or damaged; the listed records are not served. For an"
-                                + " index, see 'mortise remote rebuild'");
+                                + " index, see 'mortise remote rebuild'; for a pack, 'mortise"
+                                + " remote sync --help'");
             }
         }
     }

@@ -114,6 +114,44 @@ final class PackSimulationTest {
                 .isNull();
     }
 
+    @Test
+    void anOlderSnapshotRegainsTheRecordsOfDeletedPacks() {
+        assertThat(
+                        failureOf(
+                                1,
+                                Defect.NONE,
+                                run -> {
+                                    run.node.runSeconds(30);
+                                    run.writeIntoPack();
+                                    TieredNode snapshot = run.node.snapshot();
+                                    run.node.runSeconds(120);
+                                    assertThat(run.bucket.keys("packs/")).isEmpty();
+                                    run.node.kill();
+                                    run.node = snapshot;
+                                    run.restart();
+                                    run.node.await(run.node.service().sync(true));
+                                    run.check();
+                                }))
+                .isNull();
+    }
+
+    @Test
+    void aFullStoreFreesThePacksOfADeletedTopic() {
+        assertThat(
+                        failureOf(
+                                1,
+                                Defect.NONE,
+                                run -> {
+                                    run.node.runSeconds(30);
+                                    run.writeIntoPack();
+                                    run.bucket.fill();
+                                    run.node.delete("a");
+                                    run.node.runSeconds(120);
+                                    assertThat(run.bucket.keys("packs/")).isEmpty();
+                                }))
+                .isNull();
+    }
+
     private interface Scenario {
         void play(Run run) throws IOException;
     }
@@ -160,7 +198,7 @@ final class PackSimulationTest {
         private static final int CLIENTS = 3;
 
         final FakeClock clock = new FakeClock();
-        final TieredNode node;
+        TieredNode node;
         private final RandomGenerator random;
         private final SimulatedBucket bucket;
         private final Defect defect;

@@ -16,6 +16,12 @@ import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.OffsetOutOfRangeException;
 import io.mortise.spi.storage.StorageEngine;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,10 +34,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Contract tests that every storage engine must pass, regardless of its storage medium. */
 @Tag("no-rerun")
@@ -112,25 +114,34 @@ public abstract class LogStorageSuite {
         }
     }
 
-    /** A stub has one record, but the offsets of a whole batch whose records are in an object store. */
-@Test
-void storesStubsThatSpanManyOffsets() throws IOException {
-    int span = 1 << 20;
-    LogStorage log = open(logId(1));
-    var all = new ByteArrayOutputStream();
-    for (int i = 0; i < 200; i++) {
-        ByteBuffer stub = TestBatches.batch(log.endOffset(), EPOCH, span, 49, i, i).putInt(BatchHeader.RECORD_COUNT, 1).putShort(BatchHeader.ATTRIBUTES, (short) (BatchHeader.BROKER_BUILT | 1 << 11));
-        var crc = new CRC32C();
-        crc.update(stub.duplicate().position(BatchHeader.ATTRIBUTES));
-        all.writeBytes(TestBatches.bytes(stub.putInt(BatchHeader.CRC, (int) crc.getValue())));
-log.append(EPOCH, log.endOffset(), log.endOffset() + span, stub);
+    /**
+     * A stub has one record, but the offsets of a whole batch whose records are in an object store.
+     */
+    @Test
+    void storesStubsThatSpanManyOffsets() throws IOException {
+        int span = 1 << 20;
+        LogStorage log = open(logId(1));
+        var all = new ByteArrayOutputStream();
+        for (int i = 0; i < 200; i++) {
+            ByteBuffer stub =
+                    TestBatches.batch(log.endOffset(), EPOCH, span, 49, i, i)
+                            .putInt(BatchHeader.RECORD_COUNT, 1)
+                            .putShort(
+                                    BatchHeader.ATTRIBUTES,
+                                    (short) (BatchHeader.BROKER_BUILT | 1 << 11));
+            var crc = new CRC32C();
+            crc.update(stub.duplicate().position(BatchHeader.ATTRIBUTES));
+            all.writeBytes(TestBatches.bytes(stub.putInt(BatchHeader.CRC, (int) crc.getValue())));
+            log.append(EPOCH, log.endOffset(), log.endOffset() + span, stub);
+        }
+        complete();
+        assertThat(TestBatches.readAll(log, 0, 500)).isEqualTo(all.toByteArray());
+        try (LogSlice slice = log.read(150L * span + 7, Long.MAX_VALUE, 1)) {
+            assertThat(slice.baseOffset()).isEqualTo(150L * span);
+        }
     }
-    complete();
-    assertThat(TestBatches.readAll(log, 0, 500)).isEqualTo(all.toByteArray());
-    try (LogSlice slice = log.read(150L * span + 7, Long.MAX_VALUE, 1)) { assertThat(slice.baseOffset()).isEqualTo(150L * span); }
-}
 
-@Test
+    @Test
     void appendedIsReadableBeforeTheRoundEnds() throws IOException {
         LogStorage log = open(logId(1));
         byte[] first = TestBatches.append(log, EPOCH, 1, 100, 1).array();

@@ -6,6 +6,7 @@ import io.mortise.connector.testing.MinioProcess;
 import io.mortise.connector.testing.ServerProcess;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.AdminClient;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

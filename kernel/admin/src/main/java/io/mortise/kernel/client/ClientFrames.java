@@ -13,11 +13,13 @@ import io.mortise.spi.protocol.ConnectedClient.Activity;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.NetUtil;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The bodies with which the active node administers the clients of a broker node. */
 final class ClientFrames {
@@ -197,8 +199,6 @@ final class ClientFrames {
     }
 
     private static @Nullable Principal getPrincipal(ByteBuf in) {
-        return in.readBoolean()
-                ? Wire.getPrincipal(in)
-                : null;
+        return in.readBoolean() ? Wire.getPrincipal(in) : null;
     }
 }

@@ -106,12 +106,17 @@ public record BatchStub(
      * @param from the index of the body in {@code source}
      */
     public boolean restore(ByteBuf target, byte[] source, int from) {
-        if (source.length - from < length || crc(source, from, length) != crc) {
+        if (!matches(source, from)) {
             return false;
         }
         target.setBytes(BatchFormat.HEADER_BYTES, source, from, length);
         seal(target, stampedAttributes(target), recordCount);
         return true;
+    }
+
+    /** Returns true if the intact body is at an index. */
+    public boolean matches(byte[] source, int from) {
+        return source.length - from >= length && crc(source, from, length) == crc;
     }
 
     /** Returns an ordinary batch without records for the offsets of the stub with this header. */

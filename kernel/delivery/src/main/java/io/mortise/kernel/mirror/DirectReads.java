@@ -12,14 +12,16 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the records of packed topics from the object store, so that they do not pass through the
@@ -95,8 +97,10 @@ final class DirectReads {
     private @Nullable Batches fetch(Batches stored, Fetch fetch) {
         slots.acquireUninterruptibly();
         try {
-            if (!store.isReady()) { return null; }
-ByteBuf bytes = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(fetch.run()));
+            if (!store.isReady()) {
+                return null;
+            }
+            ByteBuf bytes = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(fetch.run()));
             long next = StoredPrefix.ofRead(bytes, Integer.MAX_VALUE).nextOffset();
             return bytes.isReadable()
                     ? new Batches(

@@ -33,7 +33,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Consumer;
 
 /** A partition as the tasks of the object store use it. Thread-safe. */
 public final class TieredLog {
@@ -209,9 +209,12 @@ public final class TieredLog {
         return Math.min(offset, log.highWatermark()) > log.lastStableOffset();
     }
 
-    /** Visits each written stub that has not been uploaded, with its base offset. May block. */
-    public void forEachStub(ObjLongConsumer<BatchStub> visitor) throws IOException {
-        long end = Math.min(info().stubEnd(), log.writtenOffset());
+    /** A stub, and its offsets from one up to another (exclusive). */
+    public record StoredStub(BatchStub stub, long from, long to) {}
+
+    /** Visits the written stubs below an offset that have not been uploaded. May block. */
+    public void forEachStub(long limit, Consumer<StoredStub> visitor) throws IOException {
+        long end = Math.min(limit, log.writtenOffset());
         for (long next = Math.max(log.localStartOffset(), info().remoteRoot().end());
                 next < end; ) {
             try (LogSlice slice = requireOpen().read(next, end, READ_BYTES)) {
@@ -221,8 +224,10 @@ public final class TieredLog {
                             (batches, at) -> {
                                 if (BatchStub.isStub(batches, at)) {
                                     visitor.accept(
-                                            BatchStub.read(batches, at),
-                                            BatchHeader.baseOffset(batches, at));
+                                            new StoredStub(
+                                                    BatchStub.read(batches, at),
+                                                    BatchHeader.baseOffset(batches, at),
+                                                    BatchHeader.lastOffset(batches, at) + 1));
                                 }
                             });
                 }

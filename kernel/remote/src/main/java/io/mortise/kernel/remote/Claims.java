@@ -210,7 +210,10 @@ public final class Claims {
         String message =
                 reason
                         + ". This broker uploads and deletes nothing. Correct the store's settings,"
-                        + " restore from it, or run 'mortise remote sync --take-over'";
+                        + " restore from it, or run 'mortise remote sync --take-over'"
+                        + (packs.areNeeded()
+                                ? ". Another broker deletes this one's packs a day after its start"
+                                : "");
         fencing = message;
         return new RefusedException(Reason.IN_USE, message);
     }
@@ -278,7 +281,8 @@ public final class Claims {
                     Reason.UNKNOWN_RESOURCE,
                     lostPacks.getFirst()
                             + ". Correct the store's settings, restore with 'mortise backup restore"
-                            + " --remote', or add --skip-lost to give those records up");
+                            + " --remote', or give up what 'mortise remote check' lists with"
+                            + " 'mortise remote sync --take-over --skip-lost'");
         }
         return takeOverUnchecked(attachment);
     }

@@ -9,6 +9,11 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -19,9 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Schedules and runs the cycles. A cycle uploads what is due and claims a new epoch. While the
@@ -324,6 +326,7 @@ final class Cycles {
             Claims.Claim latest = claims.latest();
             var sweep = new Sweep(access, latest, cycle.deleted);
             sweep.deleteWithoutNewBackup(compacted);
+            packs.mark();
             return packs.sweep(sweep, latest);
         }
         return Tasks.done();
@@ -338,6 +341,9 @@ final class Cycles {
                     clock.nanoTime()
                             + Math.max(environment.cycleNanos(), BACKUP_SPACING * backupNanos);
             dueNanos = startNanos;
+            if (cycle.lost != null || cycle.trigger == Trigger.REPAIR) {
+                access.clearReadFault();
+            }
         } else {
             garbage.addPrefix(StoreKeys.LOGS);
             retryNanos =
@@ -370,13 +376,19 @@ final class Cycles {
                                 : problem + ". " + deleted + " objects were deleted nevertheless"));
     }
 
-    /** A backup that cannot read a pack gets only the refusal for clients, which does not name it. */
-private String describe(Throwable cause) {
-    String readFault = access.readFault();
-    return readFault != null && Stages.cause(cause) instanceof RefusedException refused && refused.refusal().reason() == Reason.REMOTE_UNAVAILABLE ? readFault : Tasks.describe(cause);
-}
+    /**
+     * A backup that cannot read a pack gets only the refusal for clients, which does not name it.
+     */
+    private String describe(Throwable cause) {
+        String readFault = access.readFault();
+        return readFault != null
+                        && Stages.cause(cause) instanceof RefusedException refused
+                        && refused.refusal().reason() == Reason.REMOTE_UNAVAILABLE
+                ? readFault
+                : Tasks.describe(cause);
+    }
 
-/** Returns why the last cycle has failed, or null. */
+    /** Returns why the last cycle has failed, or null. */
     @Nullable String failure() {
         return failure;
     }

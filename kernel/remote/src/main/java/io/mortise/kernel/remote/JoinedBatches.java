@@ -85,6 +85,16 @@ final class JoinedBatches {
         return slots.stream().filter(it -> it.loss != null).toList();
     }
 
+    /** Fills in the lost bodies of which there is a copy. Blocks. */
+    void recover(UploadedBodies copies) throws IOException {
+        for (Slot slot : lost()) {
+            byte[] body = copies.find(slot.stub, slot.baseOffset());
+            if (body != null) {
+                slot.fill(body, slot.stub.position());
+            }
+        }
+    }
+
     /** Throws if a body is lost. */
     void requireAll() throws IOException {
         if (!lost().isEmpty()) {

@@ -176,7 +176,9 @@ public final class Rebuild {
         CompletionStage<?> last =
                 !request.takeOver
                         ? claims.claimWithGrace()
-                        : broken.isEmpty() ? claims.takeOver(false) : claims.takeOverUnchecked(examined);
+                        : broken.isEmpty()
+                                ? claims.takeOver(false)
+                                : claims.takeOverUnchecked(examined);
         for (var entry : broken.entrySet()) {
             last =
                     last.thenCompose(

@@ -48,15 +48,15 @@ public record Rewrite(
     /** Writes the objects. Blocks. */
     RemoteLog.Revision upload(RemoteAccess access, JoinedBatches joined, boolean skipsLost)
             throws IOException {
+        String folder = StoreKeys.ofPartition(partition.topic(), partition.index());
+        if (!joined.lost().isEmpty()) {
+            joined.recover(new UploadedBodies(access, folder));
+        }
         if (!skipsLost) {
             joined.requireAll();
         }
         return access.tier()
-                .log(
-                        StoreKeys.ofPartition(partition.topic(), partition.index()),
-                        manifest,
-                        start,
-                        version)
+                .log(folder, manifest, start, version)
                 .replace(from, to, joined.skippingLost(), epoch);
     }
 }

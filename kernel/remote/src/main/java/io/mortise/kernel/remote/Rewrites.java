@@ -6,6 +6,11 @@ import io.mortise.kernel.record.StoredPrefix;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.tiered.RemoteLog;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Distributes the uploads of stubs among the broker nodes. One request has adjacent partitions,
@@ -124,10 +126,12 @@ public final class Rewrites {
     }
 
     private boolean start(Node node, Queue<Job> waiting, long shareBytes) {
-        while (node.uploader != null && !waiting.isEmpty() && waiting.element().bytes > node.requestBytes) {
-forSelf.add(waiting.remove()); // That node has a smaller heap than this one.
-}
-if (node.freeRequests == 0 || waiting.isEmpty()) {
+        while (node.uploader != null
+                && !waiting.isEmpty()
+                && waiting.element().bytes > node.requestBytes) {
+            forSelf.add(waiting.remove()); // That node has a smaller heap than this one.
+        }
+        if (node.freeRequests == 0 || waiting.isEmpty()) {
             return false;
         }
         List<Job> jobs = new ArrayList<>();

@@ -17,6 +17,7 @@ import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogStorage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,8 +40,8 @@ final class TimestampSearch {
     private long timestampMillis = -1;
     private int leaderEpoch = -1;
 
-/** True if the greatest timestamp so far is that of a stub, whose body has not been read. */
-private boolean inStub;
+    /** True if the greatest timestamp so far is that of a stub, whose body has not been read. */
+    private boolean inStub;
 
     TimestampSearch(LogStateMachine log, LogReads reads, ColdReads cold, PartitionContext context) {
         this.log = log;
@@ -96,8 +97,10 @@ private boolean inStub;
             }
         }
         scan(storedEnd, log.highWatermark(), this::keepGreatest);
-        if (inStub) { lookInsideStub(offset, timestampMillis); }
-greatestInCold(localStart);
+        if (inStub) {
+            lookInsideStub(offset, timestampMillis);
+        }
+        greatestInCold(localStart);
     }
 
     /**
@@ -180,9 +183,16 @@ greatestInCold(localStart);
                 greatest > timestampMillis
                         || (greatest == timestampMillis
                                 && BatchHeader.baseOffset(batches, at) < offset);
-        if (better && BatchStub.isStub(batches, at) && BatchHeader.baseOffset(batches, at) >= log.logStartOffset()) {
-    inStub = true; offset = BatchHeader.baseOffset(batches, at); timestampMillis = greatest; leaderEpoch = BatchHeader.leaderEpoch(batches, at);
-} else if (better && lookInside(batches, at, greatest)) { inStub = false; }
+        if (better
+                && BatchStub.isStub(batches, at)
+                && BatchHeader.baseOffset(batches, at) >= log.logStartOffset()) {
+            inStub = true;
+            offset = BatchHeader.baseOffset(batches, at);
+            timestampMillis = greatest;
+            leaderEpoch = BatchHeader.leaderEpoch(batches, at);
+        } else if (better && lookInside(batches, at, greatest)) {
+            inStub = false;
+        }
         return false;
     }
 
@@ -222,10 +232,12 @@ greatestInCold(localStart);
     }
 
     private boolean lookInsideStub(long stubOffset, long wanted) throws IOException {
-    try (FetchedBatches whole = reads.readNow(stubOffset, 1, Visibility.COMMITTED)) { return look(whole, (joined, at) -> lookInside(joined, at, wanted)); }
-}
+        try (FetchedBatches whole = reads.readNow(stubOffset, 1, Visibility.COMMITTED)) {
+            return look(whole, (joined, at) -> lookInside(joined, at, wanted));
+        }
+    }
 
-private boolean lookAtRecords(ByteBuffer batches, int at, long wanted) {
+    private boolean lookAtRecords(ByteBuffer batches, int at, long wanted) {
         while (cursor.next()) {
             if (cursor.timestampMillis() >= wanted && cursor.offset() >= log.logStartOffset()) {
                 offset = cursor.offset();

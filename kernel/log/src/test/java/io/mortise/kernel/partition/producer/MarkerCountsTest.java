@@ -5,10 +5,11 @@ package io.mortise.kernel.partition.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 final class MarkerCountsTest {
     private final MarkerCounts counts = new MarkerCounts();

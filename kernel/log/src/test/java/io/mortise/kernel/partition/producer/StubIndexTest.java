@@ -10,9 +10,11 @@ import io.mortise.kernel.record.PackId;
 import io.mortise.spi.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 /** The sizes of stubs stay close to the truth in a bounded index, and survive the state file. */
 final class StubIndexTest {
@@ -23,8 +25,14 @@ final class StubIndexTest {
         long[] sums = new long[20_001];
         for (int offset = 0; offset < 20_000; offset++) {
             byte[] body = new byte[1_000 + random.nextInt(4_000)];
-            ByteBuf batch = Unpooled.buffer().writeZero(BatchHeader.SIZE).writeBytes(body).setLong(BatchHeader.BASE_OFFSET, offset).setLong(BatchHeader.PRODUCER_ID, -1);
-            state.replay(BatchStub.create(batch, new PackId(0, 1, 1), body, 0).nioBuffer(), 0, 0, true);
+            ByteBuf batch =
+                    Unpooled.buffer()
+                            .writeZero(BatchHeader.SIZE)
+                            .writeBytes(body)
+                            .setLong(BatchHeader.BASE_OFFSET, offset)
+                            .setLong(BatchHeader.PRODUCER_ID, -1);
+            state.replay(
+                    BatchStub.create(batch, new PackId(0, 1, 1), body, 0).nioBuffer(), 0, 0, true);
             sums[offset + 1] = sums[offset] + body.length;
         }
         byte[] encoded = state.encode();
@@ -32,7 +40,8 @@ final class StubIndexTest {
 
         assertThat(encoded.length).isLessThan(6_500);
         assertThat(stubs.bytes(0, Long.MAX_VALUE)).isEqualTo(sums[20_000]);
-        assertThat(stubs.bytes(5_000, 9_000)).isCloseTo(sums[9_000] - sums[5_000], withinPercentage(1));
+        assertThat(stubs.bytes(5_000, 9_000))
+                .isCloseTo(sums[9_000] - sums[5_000], withinPercentage(1));
         stubs.forgetBelow(20_000);
         assertThat(stubs.end()).isEqualTo(20_000);
         assertThat(stubs.bytes(20_000, Long.MAX_VALUE)).isZero();

@@ -553,7 +553,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private void readOrPause() {
         Channel channel = connection.channel();
         boolean read = takesRequests() && !frameMemory.isWaiting() && channel.isWritable();
-        if (channel.config().isAutoRead() != read) {
+        // A socket whose input has ended may no longer be registered with epoll.
+        if (!inputEnded && channel.config().isAutoRead() != read) {
             channel.config().setAutoRead(read);
         }
     }

@@ -59,6 +59,9 @@ public interface AppendStream {
      */
     boolean isAvailable();
 
+    /** Returns true if the large batches of a topic go straight to the object store. */
+    boolean writesToStore(Topic topic);
+
     /**
      * Copies and appends batches, unless the client must wait.
      *

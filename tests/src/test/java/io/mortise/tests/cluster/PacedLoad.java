@@ -56,44 +56,30 @@ final class PacedLoad implements AutoCloseable {
         List<ByteBuffer> frames =
                 IntStream.range(0, PARTITIONS)
                         .mapToObj(
-                                partition -> {
-                                    var data = new ProduceRequestData().setAcks((short) -1);
-                                    data.topicData()
-                                            .add(
-                                                    new ProduceRequestData.TopicProduceData()
-                                                            .setName(topic)
-                                                            .setPartitionData(
-                                                                    List.of(
-                                                                            new ProduceRequestData
-                                                                                            .PartitionProduceData()
-                                                                                    .setIndex(
-                                                                                            partition)
-                                                                                    .setRecords(
-                                                                                            MemoryRecords
-                                                                                                    .withRecords(
-                                                                                                            Compression
-                                                                                                                    .NONE,
-                                                                                                            new SimpleRecord(
-                                                                                                                    System
-                                                                                                                            .currentTimeMillis(),
-                                                                                                                    new byte
-                                                                                                                            [valueBytes]))))));
-                                    ByteBuffer body =
-                                            new ProduceRequest(data, PRODUCE_VERSION)
-                                                    .serializeWithHeader(
-                                                            new RequestHeader(
-                                                                    ApiKeys.PRODUCE,
-                                                                    PRODUCE_VERSION,
-                                                                    clientId,
-                                                                    0));
-                                    return ByteBuffer.allocateDirect(
-                                                    Integer.BYTES + body.remaining())
-                                            .putInt(body.remaining())
-                                            .put(body)
-                                            .flip();
-                                })
+                                partition -> produceRequest(clientId, topic, partition, valueBytes))
                         .toList();
         return new PacedLoad(port, number -> frames.get(number % PARTITIONS).duplicate());
+    }
+
+    private static ByteBuffer produceRequest(
+            String clientId, String topic, int partition, int valueBytes) {
+        var record = new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]);
+        var batch =
+                new ProduceRequestData.PartitionProduceData()
+                        .setIndex(partition)
+                        .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+        var data = new ProduceRequestData().setAcks((short) -1);
+        data.topicData()
+                .add(
+                        new ProduceRequestData.TopicProduceData()
+                                .setName(topic)
+                                .setPartitionData(List.of(batch)));
+        var header = new RequestHeader(ApiKeys.PRODUCE, PRODUCE_VERSION, clientId, 0);
+        ByteBuffer body = new ProduceRequest(data, PRODUCE_VERSION).serializeWithHeader(header);
+        return ByteBuffer.allocateDirect(Integer.BYTES + body.remaining())
+                .putInt(body.remaining())
+                .put(body)
+                .flip();
     }
 
     /**

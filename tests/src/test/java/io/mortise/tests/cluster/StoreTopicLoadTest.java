@@ -7,38 +7,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.testing.S3FaultProxy;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
-import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -47,31 +44,30 @@ import java.util.stream.LongStream;
  */
 @Tag("system")
 @Tag("deep")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoreTopicLoadTest {
     private static final int MB = 1 << 20;
     private static final int PARTITIONS = 48;
     private static final int RECORD_BYTES = 8 << 10;
     private static final int SECONDS = 8;
     private static final int CYCLE_SECONDS = 20;
+    private static final int DEFAULT_CYCLE_SECONDS = 600;
     private static final int PAIRS = 3;
 
     /** The requests of a client with a quota are forwarded. */
     private static final List<String> CLIENTS = List.of("frames", "forwarded");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private Path folder;
 
-    private static final List<LimitedLink> LINKS = new ArrayList<>();
-    private static MinioBucket minio;
-    private static S3FaultProxy proxy;
-    private static ClusterProcesses cluster;
-    private static BrokerProcess writer;
-    private static AdminClient api;
-    private static int active;
+    private final List<LimitedLink> links = new ArrayList<>();
+    private MinioBucket minio;
+    private S3FaultProxy proxy;
+    private ClusterProcesses cluster;
+    private BrokerProcess writer;
+    private AdminClient api;
+    private int active;
 
-    @BeforeAll
-    static void start() throws Exception {
+    private void start(int cycleSeconds) throws Exception {
         minio = new MinioBucket(folder);
         proxy = new S3FaultProxy(minio.port);
         proxy.delay(100);
@@ -79,12 +75,12 @@ class StoreTopicLoadTest {
                 new ClusterProcesses(
                         folder,
                         3,
-                        "plugins:\n" + minio.config(CYCLE_SECONDS),
+                        "logs: {retentionCheckSeconds: 2}\nplugins:\n" + minio.config(cycleSeconds),
                         "electionTimeoutMillis: 4000");
         writer = cluster.node(cluster.addBrokerNode());
         for (int id = 0, last = cluster.addBrokerNode(); id <= last; id++) {
-            LINKS.add(new LimitedLink(URI.create(proxy.endpoint()).getPort()));
-            cluster.reconfigure(id, ":" + minio.port + "'", ":" + LINKS.getLast().port() + "'");
+            links.add(new LimitedLink(URI.create(proxy.endpoint()).getPort()));
+            cluster.reconfigure(id, ":" + minio.port + "'", ":" + links.getLast().port() + "'");
         }
         MinioBucket.awaitReady(cluster.start());
         active = cluster.awaitActive();
@@ -105,48 +101,22 @@ class StoreTopicLoadTest {
         }
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         cluster.close();
-        for (LimitedLink link : LINKS) {
+        for (LimitedLink link : links) {
             link.close();
         }
         proxy.close();
         minio.close();
     }
 
-    @AfterEach
-    void deleteTopic() {
-        api.call("DELETE", "/topics/load");
-    }
-
-    private static void createTopic(int partitions, boolean packed) {
-        api.call(
-                "POST",
-                "/topics",
-                Map.of(
-                        "name",
-                        "load",
-                        "partitions",
-                        partitions,
-                        "configs",
-                        Map.of("remote.storage.enable", packed)));
+    private void createTopic(int partitions) {
+        api.call("POST", "/topics", Map.of("name", "load", "partitions", partitions));
     }
 
     /** The records that a step has stored, and the CPU time of the active node and of all nodes. */
     private record Cost(long records, long activeMillis, long allMillis) {
-        static Cost now() {
-            long[] cpu = cluster.cpuMillis();
-            return new Cost(api.recordCount("load"), cpu[active], LongStream.of(cpu).sum());
-        }
-
-        static Cost of(PacedLoad load, int rate) throws IOException {
-            load.run(rate, 1);
-            Cost before = now();
-            load.run(rate, SECONDS);
-            return now().minus(before);
-        }
-
         Cost minus(Cost other) {
             return new Cost(
                     records - other.records,
@@ -155,10 +125,22 @@ class StoreTopicLoadTest {
         }
     }
 
-    private static void printAddedCost(String name, PacedLoad load, int lowRate, int highRate)
+    private Cost costSoFar() {
+        long[] cpu = cluster.cpuMillis();
+        return new Cost(api.recordCount("load"), cpu[active], LongStream.of(cpu).sum());
+    }
+
+    private Cost costOf(PacedLoad load, int rate) throws IOException {
+        load.run(rate, 1);
+        Cost before = costSoFar();
+        load.run(rate, SECONDS);
+        return costSoFar().minus(before);
+    }
+
+    private void printAddedCost(String name, PacedLoad load, int lowRate, int highRate)
             throws IOException {
-        Cost low = Cost.of(load, lowRate);
-        Cost high = Cost.of(load, highRate);
+        Cost low = costOf(load, lowRate);
+        Cost high = costOf(load, highRate);
         Cost added = high.minus(low);
         assertThat(added.records).isPositive();
         System.out.printf(
@@ -172,9 +154,9 @@ class StoreTopicLoadTest {
     }
 
     @Test
-    @Order(1)
     void smallBatches() throws Exception {
-        createTopic(PARTITIONS, false);
+        start(DEFAULT_CYCLE_SECONDS);
+        createTopic(PARTITIONS);
         for (int pair = 0; pair <= PAIRS; pair++) {
             for (String client : CLIENTS) {
                 try (var load = PacedLoad.kafka(writer.kafkaPort(), client, "load", 52)) {
@@ -189,30 +171,13 @@ class StoreTopicLoadTest {
     }
 
     @Test
-    @Order(2)
-    void ordinaryTopics() throws Exception {
-        createTopic(4, false);
-        for (int pair = 0; pair <= PAIRS; pair++) {
-            for (String client : CLIENTS) {
-                try (var producer =
-                        new Producer(
-                                Map.of("client.id", client, "buffer.memory", 2 * MB), 4, 1_000)) {
-                    System.out.printf(
-                            "FIGURE a default producer, %s: %.1f MB/s%n",
-                            client, producer.run(Long.MAX_VALUE, SECONDS));
-                }
-            }
-        }
-    }
-
-    @Test
-    @Order(3)
     void oneGigabyteThroughPacks() throws Exception {
-        createTopic(PARTITIONS, true);
+        start(DEFAULT_CYCLE_SECONDS);
+        createTopic(PARTITIONS);
         proxy.requests().clear();
         long before = activeTraffic();
         int seconds = 103;
-        try (var producer = Producer.ofLargeBatches(PARTITIONS)) {
+        try (var producer = new Producer(PARTITIONS)) {
             double rate = producer.run(10L * MB, seconds);
             producer.client.flush();
             long puts = packRequests("PUT");
@@ -220,10 +185,9 @@ class StoreTopicLoadTest {
                     "the rewrite",
                     () -> api.call("POST", "/remote/sync").isObject() && packedBytes() == 0);
             long gets = packRequests("GET");
-            var read = new AtomicLong();
-            KafkaRead.each(
-                    writer.bootstrap(), "load", it -> read.addAndGet(it.serializedValueSize()));
-            double share = (double) (activeTraffic() - before) / read.get();
+            readAll(producer.latencies.size());
+            double share =
+                    (double) (activeTraffic() - before) / producer.latencies.size() / RECORD_BYTES;
             System.out.printf(
                     "FIGURE %.1f MB/s: median %d ms, %.1f PUTs a second for each node, %.1f GETs"
                             + " for each pack, %.1f %% through the active node%n",
@@ -232,33 +196,58 @@ class StoreTopicLoadTest {
                     puts / 2.0 / seconds,
                     (double) gets / puts,
                     100 * share);
-            assertThat(read).hasValue((long) producer.latencies.size() * RECORD_BYTES);
+
             assertThat(share).isLessThan(0.1);
         }
     }
 
-    private static long packRequests(String method) {
+    private void readAll(int expected) {
+        long start = System.nanoTime();
+        try (var consumer =
+                new KafkaConsumer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers",
+                                writer.bootstrap(),
+                                "auto.offset.reset",
+                                "earliest"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            consumer.assign(
+                    IntStream.range(0, PARTITIONS)
+                            .mapToObj(it -> new TopicPartition("load", it))
+                            .toList());
+            for (int read = 0; read < expected; ) {
+                int count = consumer.poll(Duration.ofSeconds(30)).count();
+                assertThat(count).isBetween(1, expected - read);
+                read += count;
+            }
+        }
+        System.out.printf(
+                "FIGURE read in %d s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start));
+    }
+
+    private long packRequests(String method) {
         return proxy.requests().stream()
                 .filter(it -> it.startsWith(method + " /bucket/packs/"))
                 .count();
     }
 
-    private static long packedBytes() {
+    private long packedBytes() {
         return api.call("GET", "/remote").path("packedBytes").asLong();
     }
 
     /**
      * Returns the bytes of the active node's link to the store, and of its other open connections.
      */
-    private static long activeTraffic() throws IOException {
+    private long activeTraffic() throws IOException {
         try (var lines = new ProcessBuilder("ss", "-tinpOH").start().inputReader()) {
-            return LINKS.get(active).bytes()
+            return links.get(active).bytes()
                     + lines.lines()
                             .filter(
                                     it ->
                                             it.contains("pid=" + cluster.node(active).pid() + ",")
                                                     && !it.contains(
-                                                            ":" + LINKS.get(active).port() + " "))
+                                                            ":" + links.get(active).port() + " "))
                             .flatMap(
                                     it ->
                                             Pattern.compile("bytes_(?:acked|received):(\\d+)")
@@ -270,9 +259,9 @@ class StoreTopicLoadTest {
     }
 
     @Test
-    @Order(4)
     void mqttMessages() throws Exception {
-        createTopic(4, true);
+        start(CYCLE_SECONDS);
+        createTopic(4);
         try (var load = PacedLoad.mqtt(writer.mqttPort(), "load")) {
             load.run(10_000, 3 * SECONDS);
             for (int pair = 0; pair < PAIRS; pair++) {
@@ -282,20 +271,20 @@ class StoreTopicLoadTest {
     }
 
     @Test
-    @Order(5)
     void limitedLinks() throws Exception {
-        LINKS.forEach(it -> it.limit(4L * MB));
+        start(CYCLE_SECONDS);
+        links.forEach(it -> it.limit(4L * MB));
         measureLimited("two nodes");
-        deleteTopic();
+        api.call("DELETE", "/topics/load");
         cluster.stop(cluster.brokerNodes().getLast());
         MinioBucket.awaitReady(cluster, 1);
         measureLimited("one node");
     }
 
-    private static void measureLimited(String name) {
-        createTopic(PARTITIONS, true);
-        try (var producer = Producer.ofLargeBatches(PARTITIONS)) {
-            for (int cycle = 0; cycle < 6; cycle++) {
+    private void measureLimited(String name) {
+        createTopic(4);
+        try (var producer = new Producer(4)) {
+            for (int cycle = 0; cycle < 5; cycle++) {
                 System.out.printf(
                         "FIGURE %s at 4 MB/s each: %.2f MB/s, %d MB in packs%n",
                         name, producer.run(Long.MAX_VALUE, CYCLE_SECONDS), packedBytes() / MB);
@@ -306,25 +295,26 @@ class StoreTopicLoadTest {
     }
 
     /** An idempotent Java producer, whose records must all be acknowledged. */
-    private static final class Producer implements AutoCloseable {
+    private final class Producer implements AutoCloseable {
         final KafkaProducer<byte[], byte[]> client;
         final BlockingQueue<Long> latencies = new LinkedBlockingQueue<>();
         private final int partitions;
-        private final byte[] value;
+        private final byte[] value = new byte[RECORD_BYTES];
         private int sent;
 
-        Producer(Map<String, Object> settings, int partitions, int valueBytes) {
-            Map<String, Object> all = new HashMap<>(settings);
-            all.put("bootstrap.servers", writer.bootstrap());
+        Producer(int partitions) {
             this.client =
-                    new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+                    new KafkaProducer<>(
+                            Map.<String, Object>of(
+                                    "bootstrap.servers",
+                                    writer.bootstrap(),
+                                    "batch.size",
+                                    Math.min(MB / 2, 3 * MB / partitions),
+                                    "linger.ms",
+                                    100),
+                            new ByteArraySerializer(),
+                            new ByteArraySerializer());
             this.partitions = partitions;
-            this.value = new byte[valueBytes];
-        }
-
-        static Producer ofLargeBatches(int partitions) {
-            return new Producer(
-                    Map.of("batch.size", 64 << 10, "linger.ms", 100), partitions, RECORD_BYTES);
         }
 
         /** Returns the acknowledged MB per second. */

@@ -19,6 +19,7 @@ import io.mortise.tests.process.KafkaRead;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
@@ -99,28 +100,51 @@ class StoreTopicReadersTest {
                                 .at("/partitionDetails/0");
                 assertThat(partition.path("packedBytes").asLong()).isGreaterThan(40_000);
                 assertThat(partition.path("localBytes").asLong()).isLessThan(3_000);
-
-                active.command("topic", "delete", "copies");
-                active.command("tenant", "config", "default", "--set", "stored.bytes=30KB");
-                cluster.await(
-                        "the quota's refusal",
-                        () ->
-                                catchThrowable(
-                                                        () ->
-                                                                StoreCluster.send(
-                                                                        producer,
-                                                                        "orders",
-                                                                        List.of("x")))
-                                                instanceof ExecutionException e
-                                        && e.getCause() instanceof PolicyViolationException);
-                assertThat(
-                                new AdminClient(active)
-                                        .call("GET", "/topics/orders")
-                                        .at("/partitionDetails/0/localBytes")
-                                        .asLong())
-                        .isLessThan(20_000);
             }
+            checkQuota(cluster, active, node);
         }
+    }
+
+    private static void checkQuota(
+            ClusterProcesses cluster, BrokerProcess active, BrokerProcess node) throws Exception {
+        var api = new AdminClient(active);
+        active.command("tenant", "create", "acme");
+        active.command("topic", "create", "orders", "--tenant", "acme", "--partitions", "1");
+        api.call("PUT", "/users/eve@acme?tenant=acme", Map.of("password", "acme1word"));
+        active.command("acl", "add", "--tenant", "acme", "--user", "eve@acme", "orders");
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers",
+                                node.bootstrap(),
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                "PLAIN",
+                                "sasl.jaas.config",
+                                PlainLoginModule.class.getName()
+                                        + " required username='eve@acme' password='acme1word';"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            StoreCluster.send(producer, "orders", VALUES);
+            active.command("tenant", "config", "acme", "--set", "stored.bytes=30KB");
+            cluster.await(
+                    "the quota's refusal",
+                    () ->
+                            catchThrowable(
+                                                    () ->
+                                                            StoreCluster.send(
+                                                                    producer,
+                                                                    "orders",
+                                                                    List.of("x")))
+                                            instanceof ExecutionException e
+                                    && e.getCause() instanceof PolicyViolationException);
+        }
+        assertThat(
+                        api.call("GET", "/topics/orders?tenant=acme")
+                                .at("/partitionDetails/0/localBytes")
+                                .asLong())
+                .isBetween(1L, 20_000L);
     }
 
     private static List<String> read(BrokerProcess node, String topic) {
@@ -180,6 +204,5 @@ class StoreTopicReadersTest {
                                         active.data().resolve("connector-file/out"),
                                         String.join("\n", VALUES))
                                 .isEmpty());
-        active.command("connector", "delete", "sql");
     }
 }

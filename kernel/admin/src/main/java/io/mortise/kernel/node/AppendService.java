@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
 
@@ -15,6 +16,11 @@ public interface AppendService extends NodeService {
             new AppendStream() {
                 @Override
                 public boolean isAvailable() {
+                    return false;
+                }
+
+                @Override
+                public boolean writesToStore(Topic topic) {
                     return false;
                 }
 

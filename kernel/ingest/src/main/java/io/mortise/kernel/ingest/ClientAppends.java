@@ -12,6 +12,7 @@ import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.AppendStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -64,6 +65,12 @@ final class ClientAppends implements AppendStream {
     @Override
     public boolean isAvailable() {
         return current.get() != null;
+    }
+
+    @Override
+    public boolean writesToStore(Topic topic) {
+        Lanes lanes = current.get();
+        return lanes != null && lanes.store.packs(topic.id());
     }
 
     @Override

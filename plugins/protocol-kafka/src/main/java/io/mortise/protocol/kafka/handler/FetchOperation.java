@@ -206,6 +206,9 @@ final class FetchOperation {
         long offset = slot.readOffset();
         FetchedBatches cached = log.readCached(offset, Math.max(1, maxBytes), sees);
         if (cached != null) {
+            // A broker node caches what it has read, and the unused result would hold back further
+            // reads.
+            connection.coldFetches().cancel(log, offset, sees);
             take(slot, cached);
             return true;
         }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Handles one produce request on a broker node, through the connection's {@link AppendStream}. A
@@ -57,7 +58,7 @@ final class StreamedProduce {
         ProduceRoute route = request.connection().produceRoute(context);
         var produce = new StreamedProduce(services, request);
         AckLevel level = ProduceOperation.level(request.message().acks());
-        if (level != null && route.mayAppend(request) && produce.validate()) {
+        if (level != null && route.mayAppend(request, produce.topics()) && produce.validate()) {
             Identity client = request.connection().identity();
             produce.beginSpans();
             route.append(
@@ -72,6 +73,14 @@ final class StreamedProduce {
         } else {
             route.forward(request);
         }
+    }
+
+    private Stream<Topic> topics() {
+        return request.message().topicData().stream()
+                .flatMap(
+                        it ->
+                                Stream.ofNullable(
+                                        services.find(connection, it.topicId(), it.name())));
     }
 
     private boolean validate() {

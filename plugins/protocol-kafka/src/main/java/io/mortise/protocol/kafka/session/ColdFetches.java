@@ -112,6 +112,14 @@ public final class ColdFetches {
         return true;
     }
 
+    /** Drops a read or its result, if there is one. */
+    public void cancel(Partition log, long offset, Visibility sees) {
+        Read read = reads.isEmpty() ? null : reads.remove(new Position(log, offset, sees));
+        if (read != null) {
+            read.discard();
+        }
+    }
+
     /**
      * Starts a read, unless it is in progress or there are too many, or the memory for responses is
      * exhausted.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.session;
 
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Keeps the order of a connection's produce requests on a broker node. They are appended or
@@ -31,6 +33,12 @@ public final class ProduceRoute {
      */
     private boolean forwardsAll;
 
+    /**
+     * True from the first request for a topic in the object store. Forwarding is faster for other
+     * clients.
+     */
+    private boolean usesStore;
+
     ProduceRoute(KafkaConnection connection, StatelessProtocolContext context, Throttle throttle) {
         this.connection = connection;
         this.context = context;
@@ -42,9 +50,11 @@ public final class ProduceRoute {
      * Returns false if a request must be forwarded. Only the active node applies Kafka's quotas to
      * all nodes together.
      */
-    public boolean mayAppend(Request<ProduceRequestData> request) {
+    public boolean mayAppend(Request<ProduceRequestData> request, Stream<Topic> topics) {
+        usesStore = usesStore || topics.anyMatch(appends::writesToStore);
         forwardsAll |= request.message().acks() == 0;
-        return !forwardsAll
+        return usesStore
+                && !forwardsAll
                 && appends.isAvailable()
                 && request.frameBytes() <= AppendStream.MAX_BYTES
                 && !throttle.hasProduceQuota(request);

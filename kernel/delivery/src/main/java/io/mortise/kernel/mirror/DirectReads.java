@@ -54,7 +54,7 @@ final class DirectReads {
     void read(Partition log, Read read, Consumer<@Nullable Batches> result) {
         if (!store.isReady()) {
             result.accept(null);
-        } else if (read.offset() < log.localStartOffset()) {
+        } else if (read.offset() < store.localStart(log)) {
             // Aborted batches are uploaded without their records.
             var empty =
                     new Batches(

@@ -13,6 +13,12 @@ public interface MirrorStore {
     /** Returns true if the active node has confirmed that both use the same store. */
     boolean isReady();
 
+    /**
+     * Returns the local start in the metadata, which the mirror of an idle log has not been sent.
+     * Does not block.
+     */
+    long localStart(Partition log);
+
     /** Returns at least the first of some stored batches, with whole batches in place of stubs. */
     ByteBuffer join(ByteBuf stored, boolean recent) throws IOException;
 

@@ -112,13 +112,17 @@ public final class PackWriter {
         }
     }
 
+    public RemoteRoot root(Partition log) {
+        TopicEntry topic = access.metadata().image().topic(log.topic().id());
+        return topic == null ? RemoteRoot.NONE : topic.root(log.index());
+    }
+
     /**
      * Returns a copy of batches below the local start. It is empty at a gap, outside the root and
      * for a large block.
      */
     public ByteBuffer readUploaded(Partition log, long offset, int maxBytes) throws IOException {
-        TopicEntry topic = access.metadata().image().topic(log.topic().id());
-        RemoteRoot root = topic == null ? RemoteRoot.NONE : topic.root(log.index());
+        RemoteRoot root = root(log);
         long limit = Math.min(root.localStart(), log.lastStableOffset());
         RemoteLog remote = access.open(log.logId(), root);
         LogExtent block =

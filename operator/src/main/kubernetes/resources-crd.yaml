@@ -87,10 +87,13 @@ spec:
                   type: array
                   items: {type: string}
                 scope:
-                  description: The tenant and prefix within which the resource may prune. A wider spec needs a confirmation.
+                  description: The broker, tenant and prefix within which the resource may prune. A wider spec needs a confirmation.
                   type: object
                   required: [tenant, prefix, overlaps]
                   properties:
+                    broker:
+                      description: The cluster as NAMESPACE/NAME, or the URL.
+                      type: string
                     tenant: {type: string}
                     prefix: {type: string}
                     overlaps:

@@ -12,6 +12,8 @@ import java.util.List;
 /**
  * The field {@code status.scope}: where a resource may prune. {@link ScopeCheck} maintains it.
  *
+ * @param broker the cluster as {@code NAMESPACE/NAME}, or the URL. Null in a status that was
+ *     written without this field; the next pass records the broker of the spec
  * @param overlaps the resources, as {@code NAMESPACE/NAME}, that have declared something which this
  *     one would prune
  * @param confirmation the value of the annotation that resumes pruning, or null if no confirmation
@@ -19,4 +21,9 @@ import java.util.List;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record Scope(String tenant, String prefix, List<String> overlaps, @Nullable String confirmation) {}
+record Scope(
+        @Nullable String broker,
+        String tenant,
+        String prefix,
+        List<String> overlaps,
+        @Nullable String confirmation) {}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -31,6 +32,8 @@ record ScopeCheck(Hold hold, Scope scope) {
         NONE,
         /** The tenant differs. Nothing is applied, because its rules would grant access there. */
         OTHER_TENANT,
+        /** The cluster or the URL differs. Nothing is deleted. */
+        OTHER_BROKER,
         /** The prefix covers names that the recorded one does not. Nothing is deleted. */
         OTHER_PREFIX,
         /**
@@ -47,28 +50,37 @@ record ScopeCheck(Hold hold, Scope scope) {
      */
     static ScopeCheck of(MortiseResources resource, List<String> overlaps) {
         JsonNode spec = resource.getSpec();
+        String broker = broker(resource);
         String tenant = ResourcesSpec.tenant(spec);
         String prefix = spec.path("prefix").asText();
         Scope recorded = resource.scope();
         if (recorded == null) {
             return new ScopeCheck(
-                    Hold.NONE, new Scope(tenant, prefix, union(List.of(), overlaps), null));
+                    Hold.NONE, new Scope(broker, tenant, prefix, union(List.of(), overlaps), null));
         }
+        String recordedBroker = Objects.requireNonNullElse(recorded.broker(), broker);
         boolean prunes = ResourcesSpec.prunes(spec);
         Hold hold;
         if (!tenant.equals(recorded.tenant()) && (prunes || !spec.has("tenant"))) {
             hold = Hold.OTHER_TENANT;
+        } else if (prunes && !broker.equals(recordedBroker)) {
+            hold = Hold.OTHER_BROKER;
         } else if (prunes && !prefix.startsWith(recorded.prefix())) {
             hold = Hold.OTHER_PREFIX;
         } else if (prunes && overlaps.isEmpty() && !recorded.overlaps().isEmpty()) {
             hold = Hold.FORMER_OVERLAP;
         } else {
-            // A prefix that widens while pruning is off needs its confirmation when pruning
-            // resumes.
+            // A broker that changes or a prefix that widens while pruning is off needs its
+            // confirmation when pruning resumes.
             String confirmed = prefix.startsWith(recorded.prefix()) ? prefix : recorded.prefix();
             return new ScopeCheck(
                     Hold.NONE,
-                    new Scope(tenant, confirmed, union(recorded.overlaps(), overlaps), null));
+                    new Scope(
+                            recordedBroker,
+                            tenant,
+                            confirmed,
+                            union(recorded.overlaps(), overlaps),
+                            null));
         }
         ObjectMeta metadata = resource.getMetadata();
         String code =
@@ -77,15 +89,25 @@ record ScopeCheck(Hold hold, Scope scope) {
                         : null;
         if (code != null && code.equals(metadata.getAnnotations().get(ANNOTATION))) {
             return new ScopeCheck(
-                    Hold.NONE, new Scope(tenant, prefix, union(List.of(), overlaps), null));
+                    Hold.NONE, new Scope(broker, tenant, prefix, union(List.of(), overlaps), null));
         }
         return new ScopeCheck(
                 hold,
                 new Scope(
+                        recordedBroker,
                         recorded.tenant(),
                         hold == Hold.FORMER_OVERLAP ? prefix : recorded.prefix(),
                         recorded.overlaps(),
                         Objects.requireNonNullElse(code, metadata.getResourceVersion())));
+    }
+
+    /**
+     * Omits a login that was written into the URL, because the status and the log show the result.
+     */
+    private static String broker(MortiseResources resource) {
+        return BrokerAddress.parse(resource.getSpec().path("broker"))
+                .key(resource.getMetadata().getNamespace())
+                .replaceFirst("^(\\w+://)?.*@", "$1");
     }
 
     private static List<String> union(List<String> recorded, List<String> current) {
@@ -99,22 +121,19 @@ record ScopeCheck(Hold hold, Scope scope) {
     ScopeCheck withNothingToDelete() {
         return hold == Hold.FORMER_OVERLAP
                 ? new ScopeCheck(
-                        Hold.NONE, new Scope(scope.tenant(), scope.prefix(), List.of(), null))
+                        Hold.NONE,
+                        new Scope(scope.broker(), scope.tenant(), scope.prefix(), List.of(), null))
                 : this;
     }
 
     /** Says what awaits a confirmation, and how to give it. Call it only if there is a hold. */
     String message(MortiseResources resource) {
-        JsonNode spec = resource.getSpec();
         String cause =
                 switch (hold) {
                     case NONE -> throw new IllegalStateException("nothing awaits a confirmation");
-                    case OTHER_TENANT ->
-                            "Nothing is applied, because the tenant has changed from '%s' to '%s'"
-                                    .formatted(scope.tenant(), ResourcesSpec.tenant(spec));
-                    case OTHER_PREFIX ->
-                            "Nothing is pruned, because the prefix has changed from '%s' to '%s'"
-                                    .formatted(scope.prefix(), spec.path("prefix").asText());
+                    case OTHER_TENANT -> "Nothing is applied, because " + changes(resource);
+                    case OTHER_BROKER, OTHER_PREFIX ->
+                            "Nothing is pruned, because " + changes(resource);
                     case FORMER_OVERLAP ->
                             "Nothing is pruned, because that could delete what was declared by the"
                                     + " MortiseResources "
@@ -127,5 +146,26 @@ record ScopeCheck(Hold hold, Scope scope) {
                         resource.getMetadata().getName(),
                         ANNOTATION,
                         scope.confirmation());
+    }
+
+    /** Names every change of the scope, because one confirmation accepts all of them. */
+    private String changes(MortiseResources resource) {
+        String broker = broker(resource);
+        String tenant = ResourcesSpec.tenant(resource.getSpec());
+        String prefix = resource.getSpec().path("prefix").asText();
+        List<String> changes = new ArrayList<>();
+        if (!tenant.equals(scope.tenant())) {
+            changes.add(
+                    "the tenant has changed from '%s' to '%s'".formatted(scope.tenant(), tenant));
+        }
+        if (!broker.equals(scope.broker())) {
+            changes.add(
+                    "the broker has changed from '%s' to '%s'".formatted(scope.broker(), broker));
+        }
+        if (!prefix.startsWith(scope.prefix())) {
+            changes.add(
+                    "the prefix has changed from '%s' to '%s'".formatted(scope.prefix(), prefix));
+        }
+        return String.join(", and ", changes);
     }
 }

@@ -163,6 +163,71 @@ final class ResourcesChecksTest {
         assertThat(pass(resource)).as("in the next pass").isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {cluster: a}                 | {cluster: b}                  | OTHER_BROKER
+                    {cluster: a}                 | {url: 'http://a', secret: s}  | OTHER_BROKER
+                    {url: 'http://a', secret: s} | {url: 'http://b', secret: s}  | OTHER_BROKER
+                    {url: 'http://a', secret: s} | {url: 'http://a/', secret: t} | NONE
+                    """)
+    void holdsPruningOnAnotherBroker(String first, String second, Hold expected)
+            throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, broker: " + first + "}");
+        pass(resource);
+
+        update(resource, "{prune: true, broker: " + second + "}");
+        assertThat(pass(resource)).isEqualTo(expected);
+        assertThat(pass(resource)).as("in the next pass").isEqualTo(expected);
+
+        update(resource, "{prune: true, broker: " + first + "}");
+        assertThat(pass(resource)).as("after a return").isEqualTo(Hold.NONE);
+    }
+
+    @Test
+    void brokerThatChangesWithoutPruningIsConfirmedWhenPruningResumes() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true}");
+        pass(resource);
+        update(resource, "{broker: {cluster: b}}");
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+
+        update(resource, "{broker: {cluster: b}, prune: true}");
+        assertThat(pass(resource)).isEqualTo(Hold.OTHER_BROKER);
+
+        confirm(resource);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+    }
+
+    @Test
+    void scopeWithoutABrokerAdoptsThatOfTheSpec() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true}");
+        pass(resource);
+        resource.updateStatus(
+                resource.getStatus(), new Scope(null, "default", "", List.of(), null));
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+
+        update(resource, "{broker: {cluster: b}, prune: true}");
+
+        assertThat(pass(resource)).isEqualTo(Hold.OTHER_BROKER);
+    }
+
+    @Test
+    void messageNamesEveryChangeAndNoLogin() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");
+        pass(resource);
+
+        update(resource, "{prune: true, broker: {url: 'http://root:hunter2@b', secret: s}}");
+
+        assertThat(ScopeCheck.of(resource, List.of()).message(resource))
+                .startsWith(
+                        "Nothing is pruned, because the broker has changed from 'apps/a' to"
+                                + " 'http://b', and the prefix has changed from 'shop-' to ''.");
+    }
+
     @Test
     void confirmationCountsForOneSpecAndOnlyOnce() throws IOException {
         MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");

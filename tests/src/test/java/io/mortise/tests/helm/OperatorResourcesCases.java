@@ -490,6 +490,32 @@ abstract class OperatorResourcesCases {
         assertThat(names("topics")).doesNotContain("scope-bank");
     }
 
+    /** A second proxy stands for the other broker. */
+    @Test
+    void anotherBrokerIsNotPrunedUntilItIsConfirmed() throws Exception {
+        create("moved", "{prefix: moved-, prune: true, deleteData: true, topics: []}");
+        await("moved", APPLIED);
+
+        try (var other = new RecordingProxy(http, url)) {
+            assertThat(change("moved", "broker: {url: '" + other.url() + "'}", "False Unconfirmed"))
+                    .contains("the broker has changed from '" + proxy.url());
+            send("POST", "/topics", "name: moved-theirs");
+            change("moved", "topics: [{name: moved-own}]", "False Unconfirmed");
+
+            assertThat(names("topics")).contains("moved-theirs", "moved-own");
+            assertThat(get("moved").at("/status/warnings/0").asText())
+                    .isEqualTo("pruning would delete the topic 'moved-theirs'");
+
+            api.patch(
+                    resources() + "moved",
+                    "metadata: {annotations: {mortise.io/confirm-scope: %s}}"
+                            .formatted(get("moved").at("/status/scope/confirmation")));
+            await("moved", APPLIED);
+            assertThat(names("topics")).contains("moved-own").doesNotContain("moved-theirs");
+            assertThat(get("moved").at("/status/scope/broker").asText()).isEqualTo(other.url());
+        }
+    }
+
     @Test
     void deletingTheOtherSideOfAConflictDeletesNothing() throws Exception {
         create("eu", "{prefix: left-eu-, topics: [{name: left-eu-orders}]}");

@@ -12,6 +12,8 @@ import io.mortise.manifest.Pruning;
 import io.mortise.manifest.client.ApiException;
 import io.mortise.manifest.client.HttpAdminApi;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +36,7 @@ final class ManifestCommands {
                 names = "--prefix",
                 paramLabel = "TEXT",
                 description = "Only names that begin with this text.")
-        private String prefix = "";
+        private @Nullable String prefix;
 
         @Option(
                 names = "--keep-passwords",
@@ -48,7 +50,10 @@ final class ManifestCommands {
 
         @Override
         void run(ControlClient broker) {
-            Export export = Export.of(broker.api(), broker.tenant(), prefix);
+            Export export = Export.of(broker.api(), broker.tenant(), prefix == null ? "" : prefix);
+            if (prefix != null && prefix.isEmpty()) {
+                export = export.withEmptyPrefix();
+            }
             export.warnings().forEach(it -> plainErr().println("warning: " + Printable.line(it)));
             plainErr().flush();
             plainOut().print((keepPasswords ? export.withoutPasswords() : export).toYaml());

@@ -112,6 +112,27 @@ public final class Export {
         return new Export(copy, warnings);
     }
 
+    /**
+     * Returns this export with the field {@code prefix: ''}, so that it cannot prune. Use it if the
+     * user has given an empty prefix: a file that was meant for one prefix would otherwise delete
+     * whatever is later created elsewhere in the tenant.
+     *
+     * @throws IllegalStateException if this export has a prefix
+     */
+    public Export withEmptyPrefix() {
+        if (document.has("prefix")) {
+            throw new IllegalStateException("the export already has a prefix");
+        }
+        ObjectNode copy = JsonNodeFactory.instance.objectNode();
+        copy.set("tenant", document.get("tenant"));
+        copy.put("prefix", "").setAll(document);
+        List<String> extended = new ArrayList<>(warnings);
+        extended.addFirst(
+                "the prefix is empty, so this export has the whole tenant and cannot be applied"
+                        + " with --prune. To prune the whole tenant, export without --prefix");
+        return new Export(copy, List.copyOf(extended));
+    }
+
     /** Returns what the export lacks, and why. Show it to the user. */
     public List<String> warnings() {
         return warnings;

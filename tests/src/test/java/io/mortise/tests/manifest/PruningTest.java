@@ -175,6 +175,25 @@ final class PruningTest extends TenantFixture {
     }
 
     @Test
+    void exportWithAnEmptyPrefixCannotPrune() throws IOException {
+        createTenant("blank", "topics: [{name: shop}]\n");
+        Outcome blank = broker.run("export --tenant blank --keep-passwords --prefix=").exits(0);
+        Path whole = broker.file(broker.run("export --tenant blank --keep-passwords").ok());
+        run("apply", "topics: [{name: bank}]").ok();
+
+        assertThat(blank.err()).contains("warning: the prefix is empty");
+        assertThat(blank.out()).contains("tenant: blank\nprefix: ''\n", "name: shop");
+        Path file = broker.file(blank.out());
+        assertThat(broker.run("apply --prune --delete-data " + file).exits(2).err())
+                .contains("prefix: is empty");
+        assertThat(broker.run("apply " + file).ok()).isEqualTo(NO_CHANGES);
+        assertThat(export()).contains("name: bank");
+
+        assertThat(broker.run("apply --prune --delete-data " + whole).ok())
+                .contains("- topic bank");
+    }
+
+    @Test
     void directoryCannotPruneWhatItsSubdirectoriesDeclare(@TempDir Path git) throws IOException {
         createTenant("nested", "topics: [{name: shop}, {name: bank}, {name: old}]\n");
         Path teams = Files.createDirectories(git.resolve("teams/eu"));

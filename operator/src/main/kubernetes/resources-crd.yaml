@@ -55,6 +55,12 @@ spec:
                 deleteData:
                   description: Lets prune also delete what holds messages.
                   type: boolean
+                requiredRuleFields:
+                  description: >-
+                    The fields that every rule must state, out of effect, host, resource, patternType and operation.
+                    Keeps a template's unset value from widening a rule.
+                  type: array
+                  items: {type: string}
             status:
               type: object
               properties:

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The spec of a {@link MortiseResources}: a manifest, and three fields of the operator.
+ * The spec of a {@link MortiseResources}: a manifest, and the operator's own fields.
  *
  * @param users the names of the declared users, in the order of the spec
  */
@@ -39,7 +39,11 @@ record ResourcesSpec(
             Pattern.compile(
                     "spec\\.\\w+\\[\\d+]\\.(?!(partitions|password|credential|signingSecret)$).+");
 
-    private static final List<String> OWN_FIELDS = List.of("broker", "prune", "deleteData");
+    private static final String REQUIRED_RULE_FIELDS = "requiredRuleFields";
+    private static final List<String> OWN_FIELDS =
+            List.of("broker", "prune", "deleteData", REQUIRED_RULE_FIELDS);
+    private static final List<String> OPTIONAL_RULE_FIELDS =
+            List.of("effect", "host", "resource", "patternType", "operation");
     private static final List<String> SECRET_FIELDS =
             List.of("password", "credential", "signingSecret");
 
@@ -86,6 +90,7 @@ record ResourcesSpec(
             problems.add(new FieldProblem("spec.deleteData", "needs 'prune: true'"));
         }
         checkDroppedFields(resource, problems);
+        checkRequiredRuleFields(json, problems);
         checkNames(json, "spec", problems);
         sections(json)
                 .forEach(
@@ -134,7 +139,7 @@ record ResourcesSpec(
         Map<String, List<JsonNode>> sections = new LinkedHashMap<>();
         spec.forEachEntry(
                 (key, value) -> {
-                    if (value.isArray() && !key.startsWith("x-")) {
+                    if (value.isArray() && !key.startsWith("x-") && !OWN_FIELDS.contains(key)) {
                         sections.put(key, value.valueStream().toList());
                     }
                 });
@@ -155,6 +160,39 @@ record ResourcesSpec(
                     || (field.equals("spec.prefix") && prunes(resource.getSpec()))
                     || RESET_IF_OMITTED.matcher(field).matches()) {
                 problems.add(new FieldProblem(field, UnsetFields.MESSAGE));
+            }
+        }
+    }
+
+    /**
+     * A merge patch, such as that of a client-side {@code helm upgrade}, leaves no trace of a
+     * dropped field. It can be told from an omitted one only if the spec says that none is omitted.
+     */
+    private static void checkRequiredRuleFields(JsonNode spec, List<FieldProblem> problems) {
+        JsonNode required = spec.path(REQUIRED_RULE_FIELDS);
+        if (required.isMissingNode()) {
+            return;
+        }
+        List<String> fields = required.valueStream().map(JsonNode::asText).distinct().toList();
+        if (!required.isArray() || !OPTIONAL_RULE_FIELDS.containsAll(fields)) {
+            problems.add(
+                    new FieldProblem(
+                            "spec." + REQUIRED_RULE_FIELDS,
+                            "must be a list with some of "
+                                    + String.join(", ", OPTIONAL_RULE_FIELDS)));
+            return;
+        }
+        List<JsonNode> rules = sections(spec).getOrDefault("rules", List.of());
+        for (int i = 0; i < rules.size(); i++) {
+            for (String field : fields) {
+                if (!rules.get(i).has(field)) {
+                    problems.add(
+                            new FieldProblem(
+                                    "spec.rules[" + i + "]." + field,
+                                    "is missing or has no value, but '"
+                                            + REQUIRED_RULE_FIELDS
+                                            + "' lists it"));
+                }
             }
         }
     }

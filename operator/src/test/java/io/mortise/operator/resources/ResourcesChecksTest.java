@@ -292,6 +292,39 @@ final class ResourcesChecksTest {
     }
 
     @Test
+    void refusesARuleWithoutARequiredField() throws IOException {
+        String rules =
+                """
+                rules:
+                  - {effect: deny, principal: 'User:a', pattern: t, operation: read}
+                  - {principal: 'User:b', pattern: t, operation: read}
+                """;
+        ResourcesSpec.parse(resource("a", rules));
+        ResourcesSpec.parse(resource("a", rules + "requiredRuleFields: [operation]"));
+
+        assertThatThrownBy(
+                        () ->
+                                ResourcesSpec.parse(
+                                        resource(
+                                                "a",
+                                                rules + "requiredRuleFields: [effect, operation]")))
+                .hasMessageStartingWith("spec.rules[1].effect: is missing or has no value");
+        assertThatThrownBy(
+                        () ->
+                                ResourcesSpec.parse(
+                                        resource("a", rules + "requiredRuleFields: [efect]")))
+                .hasMessageStartingWith("spec.requiredRuleFields: must be a list with some of");
+    }
+
+    @Test
+    void requiredRuleFieldsCauseNoConflict() throws IOException {
+        MortiseResources pruning = resource("a", "{prune: true, requiredRuleFields: [effect]}");
+        MortiseResources other = resource("b", "requiredRuleFields: [host]");
+
+        assertThat(Conflicts.of(pruning, List.of(pruning, other))).isEmpty();
+    }
+
+    @Test
     void acceptsDroppedFieldsThatChangeNothing() throws IOException {
         String file = "{prefix: ~, users: ~, x-a: [{b: ~,}], topics: [{partitions: ~, name: t}]}";
 

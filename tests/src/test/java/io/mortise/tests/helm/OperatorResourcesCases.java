@@ -490,6 +490,19 @@ abstract class OperatorResourcesCases {
         assertThat(names("topics")).doesNotContain("scope-bank");
     }
 
+    /** A client-side {@code helm upgrade} sends such a merge patch. */
+    @Test
+    void aRequiredFieldThatAPatchDropsIsRefused() throws Exception {
+        String rules = "rules: [{effect: %s, principal: 'User:guarded', pattern: guarded}]";
+        create("guarded", "requiredRuleFields: [effect]\n" + rules.formatted("deny"));
+        await("guarded", APPLIED);
+
+        assertThat(change("guarded", rules.formatted("null"), "False Refused"))
+                .contains("spec.rules[0].effect: is missing or has no value");
+
+        assertThat(proxy.requests()).filteredOn(RecordingProxy.Request::writes).hasSize(1);
+    }
+
     /** A second proxy stands for the other broker. */
     @Test
     void anotherBrokerIsNotPrunedUntilItIsConfirmed() throws Exception {

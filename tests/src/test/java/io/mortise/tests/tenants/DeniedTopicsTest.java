@@ -9,27 +9,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import apache.rocketmq.v2.Code;
+
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.rocketmq.RocketClients;
+import io.mortise.tests.rocketmq.WireClient;
+import io.mortise.tests.rocketmq.grpc.RawClient;
 import io.mortise.tests.tenants.Account.Device;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The messages of a denied topic in AMQP's queues, copies and dead letters. */
+/** The messages of a denied topic in queues, copies, dead letters, retries and connectors. */
 class DeniedTopicsTest extends TenantFixture {
     /** Gets the messages of a queue until none is left for the channel's user. */
     private static List<String> drain(Channel channel, String queue) throws IOException {
@@ -200,5 +211,173 @@ class DeniedTopicsTest extends TenantFixture {
         assertThat(fetchFirst(bob, "amq.queue.log"))
                 .as("Kafka knows only whole topics")
                 .isEqualTo("secret");
+    }
+
+    @Test
+    void aDeniedUserCannotDeadLetterIntoAnotherTopic() throws Exception {
+        Account boss = tenant("shop");
+        Account bob = new Account("bob@shop", "shop").create(broker, "administrator");
+        command(0, "acl add --deny --tenant shop --user boss@shop --operation read $SYS/#");
+        command(0, "acl add --deny --tenant shop --user bob@shop --operation read payroll/may");
+        Map<String, Object> relay =
+                Map.of(
+                        "x-message-ttl",
+                        0,
+                        "x-dead-letter-exchange",
+                        "amq.topic",
+                        "x-dead-letter-routing-key",
+                        "open.letters");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker);
+                Device device = bob.mqtt(broker, "clerk").subscribe("open/#")) {
+            assertThatThrownBy(
+                            () ->
+                                    reader.createChannel()
+                                            .queueDeclare("own", true, false, false, relay))
+                    .cause()
+                    .hasMessageContaining("reply-code=403")
+                    .hasMessageContaining("dead-lettered");
+            Channel others = owner.createChannel();
+            others.queueDeclare("relay", true, false, false, relay);
+            assertThatThrownBy(
+                            () ->
+                                    reader.createChannel()
+                                            .queueBind("relay", "amq.topic", "payroll.*"))
+                    .cause()
+                    .hasMessageContaining("reply-code=403");
+            String definition =
+                    "'pattern': '.*', 'definition': {'dead-letter-exchange': 'amq.topic'}";
+            assertThat(call(bob, 401, "PUT", "/api/policies/shop/relay", "{" + definition + "}"))
+                    .contains("dead-lettered");
+            String named = "{'name': 'relay', " + definition + "}";
+            assertThat(call(bob, 403, "PUT", "/topology/policies", named))
+                    .contains("dead-lettered");
+            String definitions = "{'policies': [" + named + "]}";
+            Account ida = new Account("ida", "default").create(broker, "administrator");
+            command(0, "acl add --deny --user ida --operation read payroll");
+            assertThat(call(ida, 401, "POST", "/api/definitions/%2F", definitions))
+                    .contains("dead-lettered");
+
+            // What another user has set up is that user's grant, and can be declared again.
+            others.queueBind("relay", "amq.topic", "payroll.*");
+            Channel channel = reader.createChannel();
+            channel.queueDeclare("relay", true, false, false, relay);
+            channel.queueBind("relay", "amq.topic", "payroll.*");
+            channel.queueBind("relay", "amq.topic", "news.today");
+            publish(others, "amq.topic", "payroll.may", "granted");
+            assertThat(device.receiveUntil("granted")).containsExactly("granted");
+        }
+    }
+
+    @Test
+    void aDeniedUserCannotCopyTheTopicWithAConnector() throws Exception {
+        Account eve = new Account("eve", "default").create(broker, "operator");
+        command(0, "acl add --deny --user eve --operation read wages");
+        command(0, "acl add --deny --user eve --operation read staff/secret");
+        String copy =
+                "{'name': 'c', 'plugin': 'connector-copy', 'topics': ['%s'],"
+                        + " 'settings': {'output.topic': 'out'}}";
+        for (String topic : List.of("wages", "staff", "st*", "amq.default", "rocketmq.dlq.g")) {
+            call(eve, 403, "POST", "/connectors", copy.formatted(topic));
+            call(eve, 403, "POST", "/connectors/try", copy.formatted(topic));
+        }
+        call(eve, 200, "POST", "/connectors", copy.formatted("staffroom"));
+        call(eve, 403, "PATCH", "/connectors/c", "{'topics': ['staff']}");
+        call(eve, 200, "DELETE", "/connectors/c", "");
+    }
+
+    /** Has the group "team" give up on a message of "news", and then on one of "payroll". */
+    @SuppressWarnings("deprecation") // the producer is the way to the client API
+    private void deadLetter(Account boss) throws Exception {
+        try (RocketClients clients = boss.rocketMq(broker)) {
+            var producer = clients.producer();
+            var api = producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+            String address = "127.0.0.1:" + broker.port("rocketmq");
+            for (String topic : List.of("news", "payroll")) {
+                command(0, "topic create " + topic + " --partitions 1 --tenant " + boss.tenant());
+                var message = RocketClients.message(topic, "text of " + topic);
+                message.setKeys("key");
+                String id = producer.send(message).getOffsetMsgId();
+                MessageExt stored = producer.viewMessage(topic, id);
+                api.consumerSendMessageBack(
+                        address, stored.getBrokerName(), stored, "team", -1, 30_000, 0);
+            }
+        }
+    }
+
+    private static String body(RemotingCommand response) {
+        return response.getBody() == null ? "" : new String(response.getBody(), UTF_8);
+    }
+
+    @Test
+    void aRocketMqGroupKeepsTheDeadLettersOfADeniedTopicForOtherMembers() throws Exception {
+        Account boss = tenant("crew");
+        Account bob = new Account("bob@crew", "crew").create(broker, "operator");
+        command(0, "acl add --deny --tenant crew --user bob@crew --operation read payroll");
+        deadLetter(boss);
+        String fields =
+                "consumerGroup=team topic=%DLQ%team queueId=0 maxMsgNums=9 initMode=0 sysFlag=4"
+                        + " invisibleTime=600000 subscription=* commitOffset=0 subVersion=0"
+                        + " pollTime=30000 suspendTimeoutMillis=0 key=key maxNum=9 beginTimestamp=0"
+                        + " endTimestamp="
+                        + Long.MAX_VALUE
+                        + " queueOffset=";
+        try (var reader = new WireClient(broker.port("rocketmq"));
+                var other = new WireClient(broker.port("rocketmq"))) {
+            for (int code :
+                    List.of(
+                            RequestCode.PULL_MESSAGE,
+                            RequestCode.POP_MESSAGE,
+                            RequestCode.QUERY_MESSAGE)) {
+                assertThat(body(reader.call(bob.signed(code, fields + 0, ""))))
+                        .contains("text of news")
+                        .doesNotContain("text of payroll");
+            }
+            for (int code : List.of(RequestCode.PULL_MESSAGE, RequestCode.POP_MESSAGE)) {
+                assertThat(reader.call(bob.signed(code, fields + 1, "")).getCode())
+                        .isEqualTo(ResponseCode.NO_PERMISSION);
+                assertThat(body(other.call(boss.signed(code, fields + 1, ""))))
+                        .contains("text of payroll");
+            }
+            byte[] letter =
+                    other.call(boss.signed(RequestCode.PULL_MESSAGE, fields + 1, "")).getBody();
+            long position = MessageDecoder.decode(ByteBuffer.wrap(letter)).getCommitLogOffset();
+            String lookup =
+                    "topic=%DLQ%team originTopic=%DLQ%team group=own delayLevel=-1 offset="
+                            + position;
+            for (int code :
+                    List.of(RequestCode.VIEW_MESSAGE_BY_ID, RequestCode.CONSUMER_SEND_MSG_BACK)) {
+                assertThat(reader.call(bob.signed(code, lookup, "")).getCode())
+                        .isEqualTo(ResponseCode.NO_PERMISSION);
+            }
+        }
+        try (RawClient client = bob.grpc(broker)) {
+            assertThat(client.pullStatus("team", "%DLQ%team", 0)).isEqualTo(Code.OK);
+            assertThat(client.pullStatus("team", "%DLQ%team", 1)).isEqualTo(Code.FORBIDDEN);
+        }
+    }
+
+    @Test
+    void otherProtocolsNeedARuleThatNamesTheTopicOfARocketMqGroup() throws Exception {
+        Account boss = tenant("band");
+        Account bob = new Account("bob@band", "band").create(broker, "operator");
+        command(0, "acl add --deny --tenant band --user bob@band --operation read payroll");
+        String topic = "rocketmq.dlq.team";
+        try (Connection reader = bob.amqp(broker)) {
+            deadLetter(boss);
+            assertThatThrownBy(() -> fetchFirst(bob, topic))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            call(bob, 403, "GET", "/messages?topic=" + topic, "");
+            Channel channel = reader.createChannel();
+            channel.queueDeclare("tap", true, false, false, Map.of());
+            String key = "rocketmq%2Edlq%2Eteam.#";
+            assertThatThrownBy(() -> channel.queueBind("tap", "amq.topic", key))
+                    .cause()
+                    .hasMessageContaining("reply-code=403");
+
+            command(0, "acl add --tenant band --user bob@band --operation read " + topic);
+            assertThat(fetchFirst(bob, topic)).isEqualTo("text of news");
+            reader.createChannel().queueBind("tap", "amq.topic", key);
+        }
     }
 }

@@ -117,6 +117,18 @@ public final class CallerRights {
         }
     }
 
+    /** Like {@link #require}, for reading every message of a topic. */
+    public void requireWholeTopic(TenantId tenant, String topic) {
+        require(tenant, Operation.READ, ResourceType.TOPIC, topic);
+        Principal principal = in(tenant);
+        if (principal == null || security.deniesPartOf(principal, caller.host(), topic)) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "user '%s' may not read every message of topic '%s' (mortise acl list)"
+                            .formatted(caller.principal().name(), topic));
+        }
+    }
+
     /** Like {@link #require}, for every topic with the prefix, including future ones. */
     public void requireOnTopics(TenantId tenant, Operation operation, String prefix) {
         require(tenant, operation, ResourceType.TOPIC, prefix + "*");

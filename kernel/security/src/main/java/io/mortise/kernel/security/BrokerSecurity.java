@@ -307,10 +307,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      */
     public boolean allowedOnTopics(
             Principal principal, String host, Operation operation, String prefix) {
-        if (operation == Operation.READ
-                && CopyRules.PREFIX.startsWith(prefix)
-                && !allowed(principal, host, operation, ResourceType.TOPIC, CopyRules.PREFIX)) {
-            return false;
+        for (String copies : CopyRules.PREFIXES) {
+            if (operation == Operation.READ
+                    && copies.startsWith(prefix)
+                    && !allowed(principal, host, operation, ResourceType.TOPIC, copies)) {
+                return false;
+            }
         }
         MetadataImage image = metadata.image();
         return principal.isBroker()
@@ -321,6 +323,22 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         host,
                         operation,
                         prefix);
+    }
+
+    /**
+     * Returns true if a user who may read a topic as a whole is denied some of its addresses, or
+     * the copies in it. Scans all rules.
+     */
+    public boolean deniesPartOf(Principal user, String host, String topic) {
+        MetadataImage image = metadata.image();
+        return !user.isBroker()
+                && (withholdsCopies(user, host, topic)
+                        || TopicPrefixRules.denyPartOf(
+                                image.rules().values(),
+                                user,
+                                Membership.groups(image, user),
+                                host,
+                                topic));
     }
 
     @Override
@@ -338,7 +356,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     /** Returns true if the messages at an address may be copies of those that a user is denied. */
     public boolean withholdsCopies(Principal user, String host, String address) {
-        if (user.isBroker() || !address.startsWith(CopyRules.PREFIX)) {
+        if (user.isBroker() || !CopyRules.holdsCopies(address)) {
             return false;
         }
         Grants grants = grants(user);

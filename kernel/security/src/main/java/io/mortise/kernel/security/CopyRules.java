@@ -12,22 +12,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the rules of one user or group mean for AMQP's own topics, which can hold copies and dead
- * letters of any other topic (ADR 92). A user who is denied to read another topic reads them only
- * by a rule that names them.
+ * What the rules of one user or group mean for the topics that can hold copies and dead letters of
+ * any other topic: AMQP's own, and those of RocketMQ's groups (ADR 92). A user who is denied to
+ * read another topic reads them only by a rule that names them.
  *
  * @param ofAddresses the denials that follow for readers of single messages
  * @param ofTopics the denials that follow for readers of whole topics. These readers ignore a
  *     denial of a part of a topic, so nothing follows from it
- * @param exceptions the allowing rules that name AMQP's topics
+ * @param exceptions the allowing rules that name such topics
  */
 record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exceptions) {
     /** The prefix of AMQP's own topics. */
-    static final String PREFIX = "amq.";
+    private static final String AMQP = "amq.";
+
+    /** The prefixes of the retry and dead-letter topics of RocketMQ's groups. */
+    private static final List<String> ROCKETMQ = List.of("rocketmq.retry.", "rocketmq.dlq.");
+
+    /** The prefixes of all topics that hold copies. */
+    static final List<String> PREFIXES = Stream.concat(Stream.of(AMQP), ROCKETMQ.stream()).toList();
 
     /** The beginnings of the names that {@code amq.topic} does not share with other protocols. */
     private static final List<String> UNSHARED =
-            List.of(PREFIX, "$", "__mortise", "__consumer_offsets", "__transaction_state");
+            List.of(AMQP, "$", "__mortise", "__consumer_offsets", "__transaction_state");
 
     /** Begins an expression that leaves AMQP's topics out, as RabbitMQ's permissions do. */
     private static final String EXCLUSION = "^(?!amq\\.)";
@@ -50,22 +56,47 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
         return all.isEmpty() ? RuleMatcher.NONE : new RuleMatcher(all);
     }
 
-    /** Returns the denials of AMQP's topics that follow from rules about reading topics. */
+    /** Returns true if a topic or an address can hold copies. Does not allocate. */
+    static boolean holdsCopies(String name) {
+        return name.startsWith(AMQP) || isOfRocketMq(name);
+    }
+
+    /** Returns true for the retry and dead-letter topics of RocketMQ, and their addresses. */
+    static boolean isOfRocketMq(String name) {
+        for (int i = 0; i < ROCKETMQ.size(); i++) {
+            if (name.startsWith(ROCKETMQ.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the denials of the topics with copies that follow from rules about reading. */
     static Stream<AccessRule> denials(Stream<AccessRule> readRules) {
         return readRules
-                .filter(it -> it.effect() == Effect.DENY && mayBeCopied(it))
-                .map(
-                        it ->
-                                AccessRule.of(
-                                        it.tenant(),
-                                        Effect.DENY,
-                                        it.principal(),
-                                        it.host(),
-                                        ResourceType.TOPIC,
-                                        PatternType.PREFIX,
-                                        PREFIX,
-                                        Operation.READ))
+                .filter(it -> it.effect() == Effect.DENY)
+                .flatMap(rule -> prefixesWithCopies(rule).map(prefix -> denial(rule, prefix)))
                 .distinct();
+    }
+
+    private static Stream<String> prefixesWithCopies(AccessRule rule) {
+        if (mayBeCopied(rule)) {
+            return PREFIXES.stream();
+        }
+        // A RocketMQ group can also consume one of AMQP's topics.
+        return rule.pattern().startsWith(AMQP) ? ROCKETMQ.stream() : Stream.empty();
+    }
+
+    private static AccessRule denial(AccessRule cause, String prefix) {
+        return AccessRule.of(
+                cause.tenant(),
+                Effect.DENY,
+                cause.principal(),
+                cause.host(),
+                ResourceType.TOPIC,
+                PatternType.PREFIX,
+                prefix,
+                Operation.READ);
     }
 
     private static boolean mayBeCopied(AccessRule rule) {
@@ -89,8 +120,9 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
     }
 
     private static boolean isException(AccessRule rule) {
+        String anchor = rule.patternType() == PatternType.REGEX ? "^" : "";
         return rule.effect() == Effect.ALLOW
-                && rule.pattern()
-                        .startsWith(rule.patternType() == PatternType.REGEX ? "^amq" : "amq");
+                && (rule.pattern().startsWith(anchor + "amq")
+                        || rule.pattern().startsWith(anchor + "rocketmq"));
     }
 }

@@ -83,7 +83,7 @@ final class RuleBook {
             return found;
         }
 
-        /** Like {@link #matches}, for reading one of AMQP's topics. */
+        /** Like {@link #matches}, for reading a topic that holds copies. */
         boolean matchesCopies(
                 Function<CopyRules, RuleMatcher> kind,
                 Principal user,
@@ -189,7 +189,16 @@ final class RuleBook {
             return null;
         }
         var matcher = new RuleMatcher(denials);
-        return name -> matcher.matches(bit, principal, host, null, name);
+        if (operation != Operation.READ || type != ResourceType.TOPIC) {
+            return name -> matcher.matches(bit, principal, host, null, name);
+        }
+        // A queue tests the origin of AMQP's copies, but cannot find that of RocketMQ's.
+        RuleMatcher copies = CopyRules.of(denials).ofAddresses();
+        return name ->
+                matcher.matches(bit, principal, host, null, name)
+                        || (CopyRules.isOfRocketMq(name)
+                                && copies.matches(bit, principal, host, null, name)
+                                && withholdsCopies(principal, groups, host, null, name, false));
     }
 
     private Stream<Page> pagesOf(Principal principal, List<String> groups) {
@@ -258,7 +267,7 @@ final class RuleBook {
         }
         if (operation == Operation.READ
                 && type == ResourceType.TOPIC
-                && name.startsWith(CopyRules.PREFIX)) {
+                && CopyRules.holdsCopies(name)) {
             boolean wholeTopic = client == null && name.indexOf('/') < 0;
             if (withholdsCopies(principal, groups, host, client, name, wholeTopic)) {
                 return false;

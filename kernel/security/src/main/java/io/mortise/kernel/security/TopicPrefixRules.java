@@ -5,12 +5,15 @@ package io.mortise.kernel.security;
 import io.mortise.kernel.config.HostRange;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Authorizes an operation on all topics with a name prefix, including future ones. A single rule
@@ -20,6 +23,10 @@ import java.util.Set;
 final class TopicPrefixRules {
     private static final String ANY = "*";
     private static final Set<String> ANY_REGEX = Set.of(".*", "^.*", "^.*$");
+
+    /** An anchor and the plain or escaped characters after it that no quantifier makes optional. */
+    private static final Pattern LITERAL_START =
+            Pattern.compile("\\^((?:(?:[\\w/-]|\\\\[.$/-])(?![?*{])){0,255})");
 
     private TopicPrefixRules() {}
 
@@ -49,6 +56,43 @@ final class TopicPrefixRules {
             }
         }
         return allowed;
+    }
+
+    /** Returns true if a rule denies reading an address below a topic. */
+    static boolean denyPartOf(
+            Iterable<AccessRule> rules,
+            Principal principal,
+            List<String> groups,
+            String host,
+            String topic) {
+        for (AccessRule stored : rules) {
+            AccessRule rule =
+                    concerns(stored, principal, groups, host)
+                            ? UserPlaceholder.resolve(stored, principal)
+                            : null;
+            if (rule != null
+                    && rule.effect() == Effect.DENY
+                    && (Operations.denied(rule.operation()) & Operations.bit(Operation.READ)) != 0
+                    && mayMatchBelow(rule, topic)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean mayMatchBelow(AccessRule rule, String topic) {
+        String below = topic + "/";
+        if (rule.patternType() != PatternType.REGEX) {
+            return mayMatch(rule, below);
+        }
+        String start = literalStart(rule.pattern());
+        return !rule.pattern().isEmpty() && (below.startsWith(start) || start.startsWith(below));
+    }
+
+    /** Returns a text, possibly empty, with which every match of an expression begins. */
+    private static String literalStart(String regex) {
+        Matcher start = LITERAL_START.matcher(regex);
+        return !regex.contains("|") && start.lookingAt() ? start.group(1).replace("\\", "") : "";
     }
 
     private static boolean concerns(

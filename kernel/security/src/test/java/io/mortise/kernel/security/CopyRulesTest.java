@@ -49,4 +49,38 @@ final class CopyRulesTest extends SecurityFixture {
         rule(Effect.ALLOW, "User:*", PatternType.PREFIX, "amq.", Operation.READ);
         assertThat(may(ANN, Operation.READ, "amq.default/q")).isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource({"payroll, false", "amq.direct, false", "$SYS, true"})
+    void denialCoversTheTopicsOfRocketMqGroups(String denied, boolean reads) {
+        rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
+        rule(Effect.DENY, "User:ann", PatternType.LITERAL, denied, Operation.READ);
+
+        assertThat(may(ANN, Operation.READ, "rocketmq.retry.g")).isEqualTo(reads);
+        assertThat(may(ANN, Operation.READ, "rocketmq.dlq.g/key")).isEqualTo(reads);
+        assertThat(security.allowedOnTopics(ANN, "::1", Operation.READ, "rock")).isEqualTo(reads);
+
+        rule(Effect.ALLOW, "User:ann", PatternType.LITERAL, "rocketmq.dlq.g", Operation.READ);
+        assertThat(may(ANN, Operation.READ, "rocketmq.dlq.g")).isTrue();
+        assertThat(may(ANN, Operation.READ, "rocketmq.retry.g")).isEqualTo(reads);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LITERAL, payroll/may, true",
+        "LITERAL, payroll2/may, false",
+        "FILTER, +/secret, true",
+        "REGEX, secret$, true",
+        "REGEX, ^payroll/m.*, true",
+        "REGEX, ^payx?roll/may, true",
+        "REGEX, ^other|/may, true",
+        "REGEX, ^other/.*, false",
+        "REGEX, ^\\$SYS, false"
+    })
+    void findsTheDenialsOfAPartOfATopic(PatternType type, String pattern, boolean found) {
+        rule(Effect.DENY, "User:ann", type, pattern, Operation.READ);
+
+        assertThat(security.deniesPartOf(ANN, "::1", "payroll")).isEqualTo(found);
+        assertThat(security.deniesPartOf(BOB, "::1", "payroll")).isFalse();
+    }
 }

@@ -164,7 +164,8 @@ class GroupsTest extends SecurityFixture {
                 .isFalse();
         assertThat(security.readRules(BOB))
                 .extracting(it -> it.pattern())
-                .containsExactlyInAnyOrder("orders", "orders/prices", CopyRules.PREFIX);
+                .containsExactlyInAnyOrder(
+                        "orders", "orders/prices", "amq.", "rocketmq.retry.", "rocketmq.dlq.");
         assertThat(rules.matching(BOB, "::1", READ, ResourceType.TOPIC, "orders/prices"))
                 .hasSize(2);
     }

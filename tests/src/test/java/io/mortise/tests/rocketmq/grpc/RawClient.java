@@ -8,6 +8,8 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.PullMessageRequest;
+import apache.rocketmq.v2.PullMessageResponse;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Resource;
@@ -104,6 +106,20 @@ public final class RawClient implements AutoCloseable {
     Code code(ReceiveMessageRequest.Builder request) {
         List<ReceiveMessageResponse> parts = new ArrayList<>();
         stub.receiveMessage(request.build()).forEachRemaining(parts::add);
+        return parts.getFirst().getStatus().getCode();
+    }
+
+    /** Returns the status of a pull from the first queue of a topic. */
+    public Code pullStatus(String group, String topic, long offset) {
+        var request =
+                PullMessageRequest.newBuilder()
+                        .setGroup(named(group))
+                        .setMessageQueue(queue(topic))
+                        .setOffset(offset)
+                        .setBatchSize(9)
+                        .setLongPollingTimeout(Durations.fromSeconds(30));
+        List<PullMessageResponse> parts = new ArrayList<>();
+        stub.pullMessage(request.build()).forEachRemaining(parts::add);
         return parts.getFirst().getStatus().getCode();
     }
 

@@ -146,8 +146,10 @@ final class ConnectorRoutes {
             if (topic.endsWith(ALL_TOPICS)) {
                 rights.requireOnTopics(
                         connector.tenant(), operation, topic.substring(0, topic.length() - 1));
-            } else {
+            } else if (source) {
                 rights.require(connector.tenant(), operation, ResourceType.TOPIC, topic);
+            } else {
+                rights.requireWholeTopic(connector.tenant(), topic);
             }
         }
         for (String output : connectors.catalog().outputs(connector)) {

@@ -24,6 +24,7 @@ public final class Properties {
     public static final String CHECK_TIMES = "TRANSACTION_CHECK_TIMES";
     public static final String REAL_TOPIC = "REAL_TOPIC";
     public static final String RETRY_TOPIC = "RETRY_TOPIC";
+    public static final String DEAD_TOPIC = "DLQ_ORIGIN_TOPIC";
     public static final String ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
     public static final String CORRELATION_ID = "CORRELATION_ID";
     public static final String REPLY_TO_CLIENT = "REPLY_TO_CLIENT";

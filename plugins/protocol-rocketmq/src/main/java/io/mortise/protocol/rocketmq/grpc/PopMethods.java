@@ -6,6 +6,7 @@ import static io.mortise.protocol.rocketmq.grpc.StatusException.require;
 
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.wire.Code;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
@@ -76,6 +77,7 @@ record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
         }
         poll.chargedTo(request.caller().quota().consuming());
         poll.authorizedBy(services.catalog().consumingCheck(request.caller(), group, name));
+        poll.checking(new OriginCheck(request.caller(), services.names(), topic));
         request.call().onEnd(poll::cancel);
         pop.poll(group, topic, false, poll.attempt(receive.attemptId()));
     }

@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.grpc;
 
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
@@ -35,6 +36,7 @@ final class PullCall implements Records.Visitor {
     private final Requests.PullMessage pull;
     private final Partition partition;
     private final Filter filter;
+    private final OriginCheck origins;
     private final Records.Reader reader;
     private final List<byte[]> found = new ArrayList<>();
     private long offset;
@@ -42,6 +44,7 @@ final class PullCall implements Records.Visitor {
     private boolean reading;
     private boolean late;
     private boolean overQuota;
+    private @Nullable Refusal denial;
 
     PullCall(
             Services services,
@@ -54,6 +57,7 @@ final class PullCall implements Records.Visitor {
         this.pull = pull;
         this.partition = partition;
         this.filter = filter;
+        this.origins = new OriginCheck(request.caller(), services.names(), partition.topic());
         this.reader = services.records().reader(partition, request.loop());
         this.offset = pull.offset();
     }
@@ -116,6 +120,11 @@ final class PullCall implements Records.Visitor {
         if (found.size() >= pull.batchSize() || bytes >= MAX_BYTES) {
             return false;
         }
+        // Skipping a denied message would let the group commit an offset beyond it.
+        denial = origins.refusal(stored);
+        if (denial != null) {
+            return false;
+        }
         if (filter.selects(stored)) {
             RocketMessage message = MessageMapping.message(stored);
             found.add(
@@ -136,8 +145,9 @@ final class PullCall implements Records.Visitor {
     public void ended(long nextOffset, @Nullable Refusal refusal) {
         reading = false;
         offset = nextOffset;
-        if (refusal != null && found.isEmpty()) {
-            request.answer(StatusException.statusOf(refusal));
+        Refusal failure = refusal == null ? denial : refusal;
+        if (failure != null && found.isEmpty()) {
+            request.answer(StatusException.statusOf(failure));
         } else {
             request.loop().execute(this::advance); // lets other tasks run between reads
         }

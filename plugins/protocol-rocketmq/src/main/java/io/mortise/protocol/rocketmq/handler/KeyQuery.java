@@ -6,6 +6,7 @@ import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Properties;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.MessageMapping;
 import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
@@ -45,6 +46,7 @@ final class KeyQuery {
     private final Request request;
     private final Clock clock;
     private final Topic topic;
+    private final OriginCheck origins;
     private final String key;
     private final String property;
     private final int wanted;
@@ -69,6 +71,7 @@ final class KeyQuery {
         this.clock = services.clock();
         this.topic =
                 services.catalog().require(request.caller(), Operation.READ, fields.text("topic"));
+        this.origins = new OriginCheck(request.caller(), services.names(), topic);
         this.key = fields.text("key");
         String index =
                 fields.flag("_UNIQUE_KEY_QUERY", false) ? "U" : fields.text("indexType", "K");
@@ -141,7 +144,8 @@ final class KeyQuery {
         if (!full()
                 && message.timestampMillis() >= beginMillis
                 && message.timestampMillis() <= endMillis
-                && matches(MessageMapping.properties(message))) {
+                && matches(MessageMapping.properties(message))
+                && origins.refusal(message) == null) {
             form.write(body, partition.index(), message);
             count++;
         }

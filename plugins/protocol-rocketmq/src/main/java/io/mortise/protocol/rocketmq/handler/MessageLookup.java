@@ -5,6 +5,7 @@ package io.mortise.protocol.rocketmq.handler;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
 import io.mortise.protocol.rocketmq.mapping.MessageMapping;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -63,21 +65,29 @@ final class MessageLookup {
         Partition partition = Catalog.partition(topic, MessageIds.partition(topic, position));
         long offset = MessageIds.offset(position, partition.highWatermark());
         List<Found> found = new ArrayList<>();
+        var origins = new OriginCheck(caller, services.names(), topic);
+        var denial = new AtomicReference<@Nullable Refusal>();
         return scan(
                         request,
                         partition,
                         offset,
                         offset + 1,
-                        it ->
-                                found.add(
-                                        new Found(
-                                                topic,
-                                                partition.index(),
-                                                offset,
-                                                it.timestampMillis(),
-                                                MessageMapping.message(it))))
+                        it -> {
+                            denial.set(origins.refusal(it));
+                            found.add(
+                                    new Found(
+                                            topic,
+                                            partition.index(),
+                                            offset,
+                                            it.timestampMillis(),
+                                            MessageMapping.message(it)));
+                        })
                 .thenApply(
                         _ -> {
+                            Refusal refusal = denial.get();
+                            if (refusal != null) {
+                                throw refusal.asException();
+                            }
                             if (found.isEmpty()) {
                                 throw noMessage(position);
                             }

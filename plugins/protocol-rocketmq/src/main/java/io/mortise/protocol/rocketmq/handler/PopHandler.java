@@ -5,6 +5,7 @@ package io.mortise.protocol.rocketmq.handler;
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
@@ -78,6 +79,7 @@ final class PopHandler {
         poll.attempt(fields.text("attemptId", "")).chargedTo(request.caller().quota().consuming());
         poll.authorizedBy(
                 services.catalog().consumingCheck(request.caller(), group, fields.text("topic")));
+        poll.checking(new OriginCheck(request.caller(), services.names(), topic));
         request.forgetCommand();
         queues.poll(
                 group,

@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.handler;
 
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
@@ -58,6 +59,7 @@ final class Pull implements Records.Visitor {
     private final RemotingConnection connection;
     private final Partition partition;
     private final Wanted wanted;
+    private final OriginCheck origins;
     private final long askedOffset;
     private long offset;
     private int emptyReads;
@@ -66,6 +68,7 @@ final class Pull implements Records.Visitor {
     private boolean timedOut;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
     private @Nullable StoredMessageEncoder form;
+    private @Nullable Refusal denial;
     private @Nullable Registration reading;
     private @Nullable Registration waiting;
 
@@ -75,6 +78,8 @@ final class Pull implements Records.Visitor {
         this.connection = request.connection();
         this.partition = partition;
         this.wanted = wanted;
+        this.origins =
+                new OriginCheck(request.caller(), remoting.services().names(), partition.topic());
         this.askedOffset = offset;
         this.offset = offset;
     }
@@ -138,6 +143,11 @@ final class Pull implements Records.Visitor {
                         && body.readableBytes() + message.payload().readableBytes()
                                 > wanted.bytes())) {
             return false;
+        }
+        // Skipping a denied message would let the group commit an offset beyond it.
+        denial = origins.refusal(message);
+        if (denial != null) {
+            return false;
         } else if (!wanted.filter().selects(message)) {
             return true;
         }
@@ -176,6 +186,9 @@ final class Pull implements Records.Visitor {
         } else if (count > 0) {
 
             answer(ResponseCode.SUCCESS, "FOUND");
+        } else if (denial != null) {
+            end();
+            request.refuse(denial);
         } else if (!moved
                 || (++emptyReads >= MAX_EMPTY_READS && offset < partition.lastStableOffset())) {
             answer(ResponseCode.PULL_RETRY_IMMEDIATELY, "NO_MATCHED_MESSAGE");

@@ -128,6 +128,11 @@ public final class Names {
         return name.startsWith(DEAD_LETTERS) ? name.substring(DEAD_LETTERS.length()) : null;
     }
 
+    /** Returns true if a Mortise topic is the retry or dead-letter topic of a group. */
+    public static boolean isOfGroup(String topic) {
+        return topic.startsWith(STORED_RETRY) || topic.startsWith(STORED_DEAD_LETTERS);
+    }
+
     /**
      * Validates a group name.
      *

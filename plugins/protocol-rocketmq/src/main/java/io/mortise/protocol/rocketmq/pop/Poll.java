@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.pop;
 
+import io.mortise.protocol.rocketmq.core.OriginCheck;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.ClientQuota;
+import io.mortise.spi.broker.StoredMessage;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 
@@ -65,6 +67,7 @@ public final class Poll {
     private final ScheduledFuture<?> timeout;
     private ClientQuota.Rate rate = ClientQuota.NONE.consuming();
     private Runnable authorization = () -> {};
+    private @Nullable OriginCheck origins;
     private long bytes;
     private boolean done;
 
@@ -125,6 +128,18 @@ public final class Poll {
     public Poll authorizedBy(Runnable check) {
         authorization = check;
         return this;
+    }
+
+    /** Sets the check of each retry and dead letter. */
+    public Poll checking(OriginCheck check) {
+        origins = check;
+        return this;
+    }
+
+    /** Returns the reason why the client must not get a borrowed message, or null if it may. */
+    @Nullable Refusal refusal(StoredMessage message) {
+        Refusal withdrawn = messages.isEmpty() ? refusal() : null;
+        return withdrawn != null || origins == null ? withdrawn : origins.refusal(message);
     }
 
     /** Returns the reason why the client may no longer receive messages, or null if it may. */

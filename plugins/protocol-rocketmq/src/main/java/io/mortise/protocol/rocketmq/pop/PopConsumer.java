@@ -98,11 +98,11 @@ final class PopConsumer implements QueueListener {
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
-        Poll poll = nextAuthorized();
+        StoredMessage stored = delivery.stored();
+        Poll poll = nextAuthorized(stored);
         if (poll == null) {
             return false;
         }
-        StoredMessage stored = delivery.stored();
         if (!poll.filter.selects(stored)) {
             consumer.acknowledge(delivery.tag());
             queue.moved();
@@ -134,17 +134,21 @@ final class PopConsumer implements QueueListener {
     }
 
     /**
-     * Returns the poll that receives the next message, or null. Refuses the polls before it whose
-     * clients have lost their rights.
+     * Returns the poll that receives a message, or null. Ends the polls before it whose clients
+     * must not get the message, with a refusal unless they already have other messages.
      */
-    private @Nullable Poll nextAuthorized() {
+    private @Nullable Poll nextAuthorized(StoredMessage message) {
         for (Poll poll = polls.peek(); poll != null; poll = polls.peek()) {
-            Refusal refusal = poll.messages.isEmpty() ? poll.refusal() : null;
+            Refusal refusal = poll.refusal(message);
             if (refusal == null) {
                 return poll;
             }
             wanted -= polls.remove().room();
-            poll.complete(refusal);
+            if (poll.messages.isEmpty()) {
+                poll.complete(refusal);
+            } else {
+                filled.add(poll);
+            }
         }
         return null;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.pop;
 
+import io.mortise.protocol.rocketmq.codec.Properties;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 
 /**
@@ -13,7 +14,7 @@ import io.mortise.protocol.rocketmq.mapping.RocketMessage;
  */
 public record Popped(RocketMessage message, long storeMillis, int returns, Receipt receipt) {
     /** The property that holds a dead letter's original topic. */
-    public static final String DEAD_TOPIC = "DLQ_ORIGIN_TOPIC";
+    public static final String DEAD_TOPIC = Properties.DEAD_TOPIC;
 
     /** The property that holds a dead letter's original message id. */
     public static final String DEAD_MESSAGE_ID = "DLQ_ORIGIN_MESSAGE_ID";

@@ -74,7 +74,7 @@ final class RepeatedPoll {
 
         @Override
         public boolean visit(StoredMessage stored) {
-            if (stored.offset() == receipt.offset()) {
+            if (stored.offset() == receipt.offset() && poll.refusal(stored) == null) {
                 messages.add(
                         new Popped(
                                 MessageMapping.message(stored),

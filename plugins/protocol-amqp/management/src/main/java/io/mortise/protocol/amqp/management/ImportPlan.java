@@ -201,6 +201,10 @@ final class ImportPlan {
         Policy policy = PolicyRoutes.policy(name, fields);
         Policies.check(kind, policy);
         TenantId tenant = host(where).tenant();
+        Principal author = caller.in(tenant);
+        if (author != null) {
+            PolicyRoutes.checkDenials(hosts.denials(author, caller.host()), policy);
+        }
         then(
                 "policy '" + name + "'",
                 () -> PolicyRoutes.put(hosts.of(tenant).policies(), kind, policy));

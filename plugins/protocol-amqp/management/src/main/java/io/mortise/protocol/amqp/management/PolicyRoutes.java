@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
+import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.spi.TenantId;
 
@@ -80,7 +81,17 @@ final class PolicyRoutes {
 
     private Object put(Call call) {
         Policies policies = changed(call);
-        return Answer.put(put(policies, kind, policy(call.variable("name"), call.body())));
+        Policy policy = policy(call.variable("name"), call.body());
+        checkDenials(hosts.denials(call.actor(hosts), call.caller().host()), policy);
+        return Answer.put(put(policies, kind, policy));
+    }
+
+    /** Refuses a policy whose dead letters could reveal a topic that its author is denied. */
+    static void checkDenials(TopicDenials denials, Policy policy) {
+        String refusal = denials.refusalOfDeadLetters(policy.deadLetterExchange());
+        if (refusal != null) {
+            throw ApiException.notAuthorised(refusal);
+        }
     }
 
     /** Stores a policy, blocks until it is in effect, and returns true if it is new. */

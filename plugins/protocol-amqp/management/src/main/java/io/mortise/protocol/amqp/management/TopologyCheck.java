@@ -275,6 +275,13 @@ final class TopologyCheck {
         table(wanted.definition(), "definition");
         field = "";
         requirePolicymaker(wanted);
+        String refusal =
+                inside.hosts()
+                        .denials(actor.principal(), actor.host())
+                        .refusalOfDeadLetters(toPolicy(wanted).deadLetterExchange());
+        if (refusal != null) {
+            throw new RefusedException(Reason.NOT_AUTHORIZED, refusal);
+        }
         return true;
     }
 

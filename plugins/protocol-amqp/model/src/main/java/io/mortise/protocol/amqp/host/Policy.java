@@ -44,6 +44,11 @@ public record Policy(
         definition = Map.copyOf(settings);
     }
 
+    /** Returns the value of {@code dead-letter-exchange}, or null if it is not set. */
+    public @Nullable Object deadLetterExchange() {
+        return definition.get("dead-letter-exchange");
+    }
+
     /** The kinds of objects that a policy applies to. */
     public enum Target {
         ALL,

@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.SharedAddresses;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -67,17 +71,56 @@ public final class TopicDenials {
                 && (fixed.size() == words.size() || current.test(address + "/+/#"));
     }
 
+    /**
+     * Returns why the user must not send a queue's dead letters to an exchange, or null if it may.
+     * In {@code amq.topic}, a dead letter can have the address of another topic. Clients of other
+     * protocols are checked only against that address.
+     *
+     * @param exchange the value of the argument or policy key, or null if it is not set
+     */
+    public @Nullable String refusalOfDeadLetters(@Nullable Object exchange) {
+        if (!Exchange.AMQ_TOPIC.equals(exchange) || denials(TopicDenials::mayReachAQueue) == null) {
+            return null;
+        }
+        return "user '%s' is denied to read a topic, whose messages could be dead-lettered to exchange '%s' under another key"
+                .formatted(user.name(), exchange);
+    }
+
+    /**
+     * Like {@link #refusalOfDeadLetters}, for a new binding of a queue. A key without wildcards
+     * selects one address, which {@link #cover} tests.
+     */
+    public @Nullable String refusalOfBinding(Binding binding, DeclaredQueue queue) {
+        DeadLetterTarget deadLetters = queue.settings().deadLetters();
+        List<String> words = Words.of(binding.routingKey());
+        boolean wildcards = words.contains("*") || words.contains("#");
+        return deadLetters != null && binding.source().equals(Exchange.AMQ_TOPIC) && wildcards
+                ? refusalOfDeadLetters(deadLetters.exchange())
+                : null;
+    }
+
+    /** Returns false for a denial of addresses with a {@code $}, which no binding key selects. */
+    private static boolean mayReachAQueue(AccessRule rule) {
+        String pattern = rule.pattern();
+        return rule.patternType() == AccessRule.PatternType.REGEX
+                ? !pattern.isEmpty() && (!pattern.startsWith("^\\$") || pattern.contains("|"))
+                : !pattern.startsWith("$");
+    }
+
+    private @Nullable Predicate<String> denials(Predicate<AccessRule> counted) {
+        return security.denials(
+                user,
+                host,
+                Operation.READ,
+                ResourceType.TOPIC,
+                rule -> !SharedTopicRules.isTranslated(rule) && counted.test(rule));
+    }
+
     private @Nullable Predicate<String> denied() {
         long now = security.version();
         if (now != version) {
             version = now;
-            denied =
-                    security.denials(
-                            user,
-                            host,
-                            Operation.READ,
-                            ResourceType.TOPIC,
-                            rule -> !SharedTopicRules.isTranslated(rule));
+            denied = denials(_ -> true);
         }
         return denied;
     }

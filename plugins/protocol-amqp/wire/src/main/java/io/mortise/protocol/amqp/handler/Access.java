@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -15,6 +16,8 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -100,6 +103,22 @@ final class Access {
                     Operation.READ,
                     "topic '" + binding.routingKey() + "' in exchange",
                     binding.source());
+        }
+    }
+
+    /** Checks that a new queue's dead letters cannot reveal a topic that the user is denied. */
+    void deadLetterTo(ClientConnection client, String exchange) {
+        refuseIf(denials(client).refusalOfDeadLetters(exchange));
+    }
+
+    /** Like {@link #deadLetterTo}, for the messages that a new binding adds to a queue. */
+    void feed(ClientConnection client, Binding binding, DeclaredQueue queue) {
+        refuseIf(denials(client).refusalOfBinding(binding, queue));
+    }
+
+    private static void refuseIf(@Nullable String refusal) {
+        if (refusal != null) {
+            throw new AmqpException(ReplyCode.ACCESS_REFUSED, refusal);
         }
     }
 

@@ -82,6 +82,7 @@ final class QueueHandler {
         if (exchange != null) {
             access.readQueue(client, wanted.name());
             access.writeExchange(client, String.valueOf(exchange.value()));
+            access.deadLetterTo(client, String.valueOf(exchange.value()));
         }
         Steps.then(
                 channel,
@@ -162,6 +163,10 @@ final class QueueHandler {
                         method.routingKey(),
                         method.arguments());
         checkBinding(client, binding);
+        DeclaredQueue queue = host(client).queue(binding.destination());
+        if (queue != null && !host(client).table().has(binding)) {
+            access.feed(client, binding, queue);
+        }
         HistoryReplay.bind(
                 channel,
                 method,

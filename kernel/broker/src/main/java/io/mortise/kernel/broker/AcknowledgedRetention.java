@@ -11,6 +11,7 @@ import io.mortise.kernel.queue.reader.PartitionNeeds;
 import io.mortise.kernel.queue.reader.PartitionNeeds.Range;
 import io.mortise.kernel.topic.RetentionMode;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -29,13 +30,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Deletes the records that no queue needs from topics whose {@link RetentionMode} asks for it (ADR
  * 65). A pass deletes only records that already existed at the previous pass. It advances a
  * partition's start offset to the first needed record, and thins the closed extents after it, which
- * removes their unneeded records. Runs on its own serial executor.
+ * removes their unneeded records. For a tenant at its quota of stored bytes, whose active extents
+ * cannot fill and close, it thins those too. Runs on its own serial executor.
  */
 final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
@@ -67,6 +71,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private final DeliveryServices services;
     private final QueueRegistry queues;
     private final OtherReaders readers;
+    private final Predicate<TenantId> isFull;
     private final long periodNanos;
     private final Executor lane;
     private final Registration changes;
@@ -96,6 +101,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private record Candidate(
             ReclaimablePartition partition,
             Tracked tracked,
+            long end,
             PartitionNeeds needs,
             Map<LogExtent, Range> extents) {}
 
@@ -103,10 +109,12 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
             DeliveryServices services,
             QueueRegistry queues,
             OtherReaders readers,
+            Predicate<TenantId> isFull,
             long periodNanos) {
         this.services = services;
         this.queues = queues;
         this.readers = readers;
+        this.isFull = isFull;
         this.periodNanos = periodNanos;
         this.nextPassNanos = services.clock().nanoTime();
         this.lane = new SerialExecutor(services.scheduler()::execute);
@@ -190,16 +198,14 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         return candidates;
     }
 
-    private static Candidate candidate(ReclaimablePartition partition, Tracked known, long end) {
+    private Candidate candidate(ReclaimablePartition partition, Tracked known, long end) {
         known.thinned.keySet().removeIf(offset -> offset <= partition.logStartOffset());
         known.failedTurns.keySet().removeIf(offset -> offset <= partition.logStartOffset());
         Map<LogExtent, Range> extents = new LinkedHashMap<>();
         long after = known.lookedUpTo;
         known.lookedUpTo = 0;
-        for (LogExtent it : partition.closedExtents()) {
-            if (it.endOffset() > after
-                    && it.endOffset() < end
-                    && it.sizeBytes() >= MIN_THINNED_BYTES) {
+        for (LogExtent it : thinnable(partition, end)) {
+            if (it.endOffset() > after && it.sizeBytes() >= MIN_THINNED_BYTES) {
                 extents.put(it, new Range(it.baseOffset(), it.endOffset()));
                 if (extents.size() == EXTENTS_PER_PASS) {
                     known.lookedUpTo = it.endOffset();
@@ -208,7 +214,14 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
             }
         }
         var needs = new PartitionNeeds(partition.topic(), end, List.copyOf(extents.values()));
-        return new Candidate(partition, known, needs, extents);
+        return new Candidate(partition, known, end, needs, extents);
+    }
+
+    /** Returns the extents below an offset that may be thinned. */
+    private List<LogExtent> thinnable(ReclaimablePartition partition, long end) {
+        return isFull.test(partition.topic().tenant())
+                ? partition.extents().stream().filter(it -> it.endOffset() <= end).toList()
+                : partition.closedExtents().stream().filter(it -> it.endOffset() < end).toList();
     }
 
     private void reclaim(List<Candidate> candidates) {
@@ -290,7 +303,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
             return;
         }
         try {
-            if (partition.reclaimWithin(extent, needed)) {
+            // As after compaction, the last batch of the log stays, so that readers reach its end.
+            long[] kept = end < candidate.end ? needed : with(needed, end - 1);
+            if (partition.reclaimWithin(extent, kept)) {
                 candidate.tracked.thinned.put(end, needed.length);
                 failedTurns.remove(end);
             }
@@ -303,6 +318,10 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
                         e);
             }
         }
+    }
+
+    private static long[] with(long[] offsets, long last) {
+        return LongStream.concat(LongStream.of(offsets), LongStream.of(last)).distinct().toArray();
     }
 
     @Override

@@ -282,8 +282,10 @@ final class ActiveServices {
                         services,
                         queues,
                         new OtherReaders(topics, scheduler, readers, readiness),
+                        quotas::isFull,
                         checkNanos),
                 AcknowledgedRetention::close);
+        closings.push(new FullTenantRetention(topics, quotas, readiness::areSessionsReplayed, scheduler, checkNanos));
         var tenantContents =
                 new TenantContents(
                         sessions.directory(), queues, sessions.retainedDirectory(), protocols);

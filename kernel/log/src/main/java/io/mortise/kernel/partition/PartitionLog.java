@@ -433,9 +433,19 @@ final class PartitionLog
     }
 
     @Override
-    public List<LogExtent> closedExtents() {
+    public List<LogExtent> extents() {
         LogStorage open = storage();
-        List<LogExtent> all = open == null ? List.of() : open.extents();
+        return open == null ? List.of() : open.extents();
+    }
+
+    @Override
+    public void shrink() throws IOException {
+        trimming.shrink();
+    }
+
+    @Override
+    public List<LogExtent> closedExtents() {
+        List<LogExtent> all = extents();
         return all.subList(0, Math.max(0, all.size() - 1));
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.quota;
 
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.metadata.Metadata;
@@ -102,6 +103,17 @@ public final class TenantQuotas implements Quotas, Registration {
     @Override
     public ClientQuota attach(TenantId id) {
         return new Handle(retain(id), false);
+    }
+
+    /** Returns true if a tenant has reached its quota of stored bytes. */
+    public boolean isFull(TenantId id) {
+        TenantQuota tenant = find(id);
+        return tenant != null && tenant.storageRefusal() != null;
+    }
+
+    /** Returns the tenants that have reached their quota of stored bytes. */
+    public List<TenantId> fullTenants() {
+        return tenants.keySet().stream().filter(this::isFull).toList();
     }
 
     /** See {@link ClientQuota#checkStorage}. */

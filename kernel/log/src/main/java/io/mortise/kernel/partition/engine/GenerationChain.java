@@ -217,6 +217,17 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
         }
     }
 
+    /**
+     * Removes batches below the start offset from the first extent, which {@link #replace} leaves.
+     * Does nothing if that extent no longer begins at {@code from}.
+     */
+    public void dropDeleted(long from, long to) throws IOException {
+        LogStorage first = links[0].log;
+        if (first.extents().getFirst().baseOffset() == from && to <= first.startOffset()) {
+            first.replace(from, to, List.of());
+        }
+    }
+
     private static List<ByteBuffer> within(List<ByteBuffer> batches, long from, long to) {
         List<ByteBuffer> found = new ArrayList<>();
         for (ByteBuffer run : batches) {

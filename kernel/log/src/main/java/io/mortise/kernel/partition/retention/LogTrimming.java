@@ -58,6 +58,13 @@ public final class LogTrimming {
     private volatile long appliedStart;
 
     /**
+     * The input of the last {@link #shrink} that left nothing to do, so that it is not repeated.
+     */
+    private volatile @Nullable ShrinkInput shrunk;
+
+    private record ShrinkInput(long logStart, long engineStart, long end, long retentionBytes) {}
+
+    /**
      * Creates the trimming of one log.
      *
      * @param partition the partition that is passed to the holders of retention holds
@@ -92,16 +99,24 @@ public final class LogTrimming {
      */
     public void replace(LogStorage open, long from, long to, List<ByteBuffer> batches)
             throws IOException {
+        rewrite(open, chain -> chain.replace(from, to, batches));
+    }
+
+    private interface Rewrite {
+        void apply(GenerationChain chain) throws IOException;
+    }
+
+    private void rewrite(LogStorage open, Rewrite rewrite) throws IOException {
         control.callExclusively(
                 current -> {
-                    if (!open.equals(current)) {
+                    if (current == null || !open.equals(current)) {
                         throw new IllegalStateException(
                                 log
                                         + " was closed or reopened before its batches could be"
                                         + " replaced");
                     }
                     try {
-                        open.replace(from, to, batches);
+                        rewrite.apply(current);
                     } catch (LogFailedException e) {
                         log.storageFailed(open, e);
                         throw e;
@@ -378,6 +393,53 @@ public final class LogTrimming {
     public void expireBelow(long wanted, Consumer<@Nullable Refusal> done) {
         holds.rescue(wanted);
         advanceStart(holds.allowed(wanted), done);
+    }
+
+    /**
+     * Frees space that retention leaves until an extent is full: applies {@code retention.bytes} by
+     * batches, and rewrites the first extent without the batches below the start offset. In a
+     * cluster the rewrite is local, and follows in a later call. May block.
+     */
+    public void shrink() throws IOException {
+        LogStorage open = log.storage();
+        if (open == null) {
+            return;
+        }
+        PartitionSettings settings = log.info().settings();
+        long start = log.logStartOffset();
+        long end = Math.min(log.highWatermark(), open.endOffset());
+        long retentionBytes = settings.delete() ? settings.retentionBytes() : -1;
+        var input = new ShrinkInput(start, open.startOffset(), end, retentionBytes);
+        if (input.equals(shrunk)) {
+            return;
+        }
+        long wanted =
+                retentionBytes < 0 || start < open.startOffset() || start < log.info().coldEnd()
+                        ? start
+                        : ExtentShrinking.startBySize(open, start, end, retentionBytes);
+        if (wanted > start) {
+            expireBelow(wanted, _ -> {});
+        }
+        if (dropDeletedPrefix(open) && wanted == start) {
+            shrunk = input;
+        }
+    }
+
+    /** Returns false if a backup or a copy for another node prevents the rewrite for now. */
+    private boolean dropDeletedPrefix(LogStorage open) throws IOException {
+        ExtentShrinking.Range deleted = ExtentShrinking.deletedPrefix(open);
+        if (deleted == null) {
+            return true;
+        }
+        if (holds.pinsBelow(open.extents().getFirst().endOffset()) || !rewrites.tryBegin()) {
+            return false;
+        }
+        try {
+            rewrite(open, chain -> chain.dropDeleted(deleted.from(), deleted.to()));
+        } finally {
+            rewrites.end();
+        }
+        return true;
     }
 
     private long overdue(LogStorage open, long byExtents, long end, long nowMillis) {

@@ -34,6 +34,10 @@ const QUOTAS = [
   { key: "connections", label: "Connections", format: count },
   { key: "partitions", label: "Partitions", format: count },
   { key: "stored.bytes", label: "Stored bytes", format: bytes, hint: "Bytes, or as in 50GB." },
+  { key: "sessions", label: "Persistent sessions", format: count },
+  { key: "retained.messages", label: "Retained messages", format: count },
+  { key: "retained.bytes", label: "Retained bytes", format: bytes, hint: "Bytes, or as in 1GB." },
+  { key: "delayed.bytes", label: "Delayed bytes", format: bytes, hint: "Bytes, or as in 1GB." },
 ];
 
 function shown(value: number | null, format: (value: number) => string, absent: string) {

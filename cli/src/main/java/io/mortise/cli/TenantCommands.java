@@ -26,8 +26,9 @@ import java.util.Map;
         })
 final class TenantCommands {
     private static final String SET =
-            "A quota: publish.bytes.per.second, consume.bytes.per.second, connections, partitions"
-                    + " or stored.bytes. May be given again.";
+            "A quota: publish.bytes.per.second, consume.bytes.per.second, connections, partitions,"
+                    + " stored.bytes, sessions, retained.messages, retained.bytes or delayed.bytes."
+                    + " May be given again.";
 
     private TenantCommands() {}
 

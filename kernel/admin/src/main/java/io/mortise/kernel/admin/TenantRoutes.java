@@ -150,7 +150,7 @@ public final class TenantRoutes {
 
     private boolean changeQuotas(TenantId id, Map<QuotaKey, @Nullable Long> changes) {
         boolean changed = tenants.changeQuotas(id, changes).toCompletableFuture().join();
-        usage.sampleStorage(id);
+        usage.quotasChanged(id);
         return changed;
     }
 

@@ -2167,6 +2167,10 @@ paths:
                       connections: {$ref: '#/components/schemas/Quota'}
                       partitions: {$ref: '#/components/schemas/Quota'}
                       stored.bytes: {$ref: '#/components/schemas/Quota'}
+                      sessions: {$ref: '#/components/schemas/Quota'}
+                      retained.messages: {$ref: '#/components/schemas/Quota'}
+                      retained.bytes: {$ref: '#/components/schemas/Quota'}
+                      delayed.bytes: {$ref: '#/components/schemas/Quota'}
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: changeTenant
@@ -2936,7 +2940,7 @@ components:
       properties:
         quotas:
           type: object
-          description: 'The quotas to change: `publish.bytes.per.second`, `consume.bytes.per.second`, `connections`, `partitions` and `stored.bytes`. Sizes can have a unit, as in `10MB`. Null removes a quota, and the others stay as they are'
+          description: 'The quotas to change: `publish.bytes.per.second`, `consume.bytes.per.second`, `connections`, `partitions`, `stored.bytes`, `sessions`, `retained.messages`, `retained.bytes` and `delayed.bytes`. Sizes can have a unit, as in `10MB`. Null removes a quota, and the others stay as they are'
           additionalProperties: {type: [integer, string, 'null']}
       additionalProperties: false
     Quota:

@@ -128,6 +128,11 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         recoveryBytes = bytes;
     }
 
+    /** Returns the live heap at which new state is refused. */
+    public long stateLimitBytes() {
+        return state.limitBytes();
+    }
+
     /** Returns why new state is refused, or null if it is admitted. */
     public @Nullable String pressure() {
         return state.isFull() ? "new state is refused: " + state.usage() : null;

@@ -71,9 +71,11 @@ import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.GroupUpkeep;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.QuotaKey;
 import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.kernel.session.TenantState;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.transaction.PluginTransactions;
@@ -243,7 +245,8 @@ final class ActiveServices {
                 new HeldLimits(
                         options.config().heldMessages().maxPerTopic(),
                         options.config().heldMessages().maxPerTenant(),
-                        Runtime.getRuntime().maxMemory() / 2);
+                        Runtime.getRuntime().maxMemory() / 2,
+                        tenant -> quotas.limitOf(tenant, QuotaKey.DELAYED_BYTES));
         var held =
                 closings.add(
                         new BrokerHeldMessages(
@@ -285,7 +288,9 @@ final class ActiveServices {
                         quotas::isFull,
                         checkNanos),
                 AcknowledgedRetention::close);
-        closings.push(new FullTenantRetention(topics, quotas, readiness::areSessionsReplayed, scheduler, checkNanos));
+        closings.push(
+                new FullTenantRetention(
+                        topics, quotas, readiness::areSessionsReplayed, scheduler, checkNanos));
         var tenantContents =
                 new TenantContents(
                         sessions.directory(), queues, sessions.retainedDirectory(), protocols);
@@ -344,13 +349,21 @@ final class ActiveServices {
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);
         TopologyRoutes.add(admin, protocols);
+        TenantState state = sessions.tenantState();
+        var stateUsage =
+                new QuotaUsage.State(
+                        state::countSessions,
+                        state::retainedMessages,
+                        state::retainedBytes,
+                        held::bytesOf);
         TenantRoutes.add(
                 admin,
                 metadata,
                 protocols,
                 tenantContents,
                 closings.add(
-                        new QuotaUsage(quotas, metadata, topics, scheduler), QuotaUsage::close),
+                        new QuotaUsage(quotas, metadata, topics, stateUsage, scheduler),
+                        QuotaUsage::close),
                 clock);
         ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory(), queues);

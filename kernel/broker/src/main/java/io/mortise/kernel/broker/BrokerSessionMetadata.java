@@ -6,6 +6,7 @@ import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.QuotaKey;
 import io.mortise.kernel.session.SessionMetadata;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
@@ -32,6 +33,27 @@ record BrokerSessionMetadata(Metadata metadata, BrokerSecurity security, TenantQ
     @Override
     public @Nullable Refusal checkStorage(TenantId tenant) {
         return quotas.checkStorage(tenant);
+    }
+
+    @Override
+    public long limit(TenantId tenant, Quota quota) {
+        return quotas.limitOf(
+                tenant,
+                switch (quota) {
+                    case SESSIONS -> QuotaKey.SESSIONS;
+                    case RETAINED_MESSAGES -> QuotaKey.RETAINED_MESSAGES;
+                    case RETAINED_BYTES -> QuotaKey.RETAINED_BYTES;
+                });
+    }
+
+    @Override
+    public boolean limitsSessions() {
+        return quotas.isSetForAny(QuotaKey.SESSIONS);
+    }
+
+    @Override
+    public boolean isIsolated(TenantId tenant) {
+        return !tenant.equals(TenantId.DEFAULT) && security.tenants().isIsolated(tenant);
     }
 
     @Override

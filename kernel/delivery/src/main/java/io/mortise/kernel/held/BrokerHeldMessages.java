@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.SerialExecutor;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.ExemptHolding;
 import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
@@ -42,7 +43,7 @@ import java.util.function.Supplier;
  * executor, where they wait while the log is being replayed. The log is created when the first
  * message is held. Thread-safe and non-blocking.
  */
-public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
+public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
     private static final long MAX_BYTES_AT_ONCE = 32 << 20;
     private static final long MAX_UNWRITTEN_BYTES = 64 << 20;
@@ -78,7 +79,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             int partition,
             List<HeldMessage> messages,
             long bytes,
-            @Nullable Once once) {
+            @Nullable Once once,
+            boolean exempt) {
         Batch {
             messages = List.copyOf(messages);
         }
@@ -148,6 +150,12 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         return new HeldDirectory(this, services.topics());
     }
 
+    /** Returns the size of a tenant's held messages, as its quota counts it. */
+    public long bytesOf(TenantId tenant) {
+        HeldMessageStore now = holding;
+        return now == null ? 0 : now.index().bytes(tenant);
+    }
+
     private double size() {
         HeldMessageStore now = holding;
         return now == null ? 0 : now.index().size();
@@ -165,11 +173,22 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             List<HeldMessage> messages,
             @Nullable Once once) {
         long bytes = messages.stream().mapToLong(HeldRecords::bytes).sum();
-        Refusal refusal = refusal(topic, partition, messages, bytes);
-        if (refusal != null) {
-            return CompletableFuture.failedFuture(refusal.asException());
-        }
-        return store(new Batch(owner, topic, partition, messages, bytes, once), false);
+        return hold(new Batch(owner, topic, partition, messages, bytes, once, false));
+    }
+
+    @Override
+    public CompletionStage<Long> holdExempt(
+            String owner, Topic topic, int partition, HeldMessage message) {
+        long bytes = HeldRecords.bytes(message);
+        return hold(new Batch(owner, topic, partition, List.of(message), bytes, null, true));
+    }
+
+    private CompletionStage<Long> hold(Batch batch) {
+        Refusal refusal =
+                refusal(batch.topic(), batch.partition(), batch.messages(), batch.bytes());
+        return refusal == null
+                ? store(batch, false)
+                : CompletableFuture.failedFuture(refusal.asException());
     }
 
     @Override
@@ -184,11 +203,11 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal.asException());
         }
-        var batch = new Batch(owner, topic, partition, messages, bytes, once);
+        var batch = new Batch(owner, topic, partition, messages, bytes, once, false);
         return call(
                 holding -> {
                     if (!batch.isDuplicate(holding)) {
-                        checkLimits(holding, topic, batch.messages());
+                        checkLimits(holding, batch);
                     }
                     return completedFuture(() -> store(batch, true));
                 });
@@ -212,7 +231,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                     Reason.UNKNOWN_TOPIC, "topic '" + topic.name() + "' was deleted");
         }
         if (!admitted) {
-            checkLimits(holding, topic, batch.messages());
+            checkLimits(holding, batch);
         }
         var to = new PartitionKey(topic.id(), batch.partition());
         long now = services.clock().wallMillis();
@@ -223,7 +242,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                 batch.once());
     }
 
-    private void checkLimits(HeldMessageStore holding, Topic topic, List<HeldMessage> messages) {
+    private void checkLimits(HeldMessageStore holding, Batch batch) {
+        Topic topic = batch.topic();
+        List<HeldMessage> messages = batch.messages();
         String fullDisk = holding.fullDisk();
         if (fullDisk != null) {
             throw new RefusedException(
@@ -236,6 +257,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         long undecided =
                 messages.stream().filter(it -> it.dueMillis() == HeldMessage.UNDECIDED).count();
         Refusal refusal = limits.refusal(holding.index(), topic, messages.size(), undecided);
+        if (refusal == null && !batch.exempt()) {
+            refusal = limits.quotaRefusal(holding.index(), topic.tenant());
+        }
         if (refusal == null && (undecided > 0 || HeldLimits.hasMany(holding.index(), topic))) {
             refusal = services.memory().admit("a delayed or uncommitted message");
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -24,7 +25,7 @@ import java.util.function.Function;
  * <p>Each partition has an {@link IdTable} of its messages. Another table maps an id to its topic,
  * with one entry for each run of consecutive messages for the same topic. A message therefore costs
  * 12 bytes, or 24 if its neighbours belong to other topics. Not thread-safe, except for {@link
- * #size}.
+ * #size()} and {@link #bytes}.
  */
 final class HeldIndex {
     static final Comparator<Entry> BY_DUE_TIME =
@@ -34,6 +35,7 @@ final class HeldIndex {
     private final Map<TopicId, TopicEntries> topics = new HashMap<>();
     private final Map<Integer, TopicEntries> topicsByNumber = new HashMap<>();
     private final Map<TenantId, Count> tenants = new HashMap<>();
+    private final Map<TenantId, Count> bytesByTenant = new ConcurrentHashMap<>();
     private final Map<String, Integer> owners = new HashMap<>();
     private final Count heapBytes = new Count();
     private final Count messages = new Count();
@@ -64,6 +66,7 @@ final class HeldIndex {
     private static final class TopicEntries {
         final int number;
         final Count tenant;
+        final Count tenantBytes;
         final Map<Integer, PartitionEntries> partitions = new HashMap<>();
         long messages;
         long undecided;
@@ -73,9 +76,10 @@ final class HeldIndex {
          */
         @Nullable PartitionEntries recent;
 
-        TopicEntries(int number, Count tenant) {
+        TopicEntries(int number, Count tenant, Count tenantBytes) {
             this.number = number;
             this.tenant = tenant;
+            this.tenantBytes = tenantBytes;
         }
 
         @Nullable Entry find(long id) {
@@ -104,6 +108,12 @@ final class HeldIndex {
 
     long size(TenantId tenant) {
         Count count = tenants.get(tenant);
+        return count == null ? 0 : count.value;
+    }
+
+    /** Returns the sum of {@link Entry#bytes}. On other threads the value may be out of date. */
+    long bytes(TenantId tenant) {
+        Count count = bytesByTenant.get(tenant);
         return count == null ? 0 : count.value;
     }
 
@@ -178,7 +188,11 @@ final class HeldIndex {
         TenantId tenant = tenantOfTopic.apply(id);
         Count ofTenant =
                 tenant == null ? new Count() : tenants.computeIfAbsent(tenant, _ -> new Count());
-        var topic = new TopicEntries(nextNumber, ofTenant);
+        Count bytes =
+                tenant == null
+                        ? new Count()
+                        : bytesByTenant.computeIfAbsent(tenant, _ -> new Count());
+        var topic = new TopicEntries(nextNumber, ofTenant, bytes);
         topicsByNumber.put(topic.number, topic);
         return topic;
     }
@@ -186,6 +200,7 @@ final class HeldIndex {
     private void count(TopicEntries topic, Entry entry, int change) {
         messages.add(change);
         topic.tenant.add(change);
+        topic.tenantBytes.add(change * entry.bytes());
         topic.messages += change;
         topic.undecided += entry.undecided() ? change : 0;
     }

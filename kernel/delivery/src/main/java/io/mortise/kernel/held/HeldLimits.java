@@ -4,22 +4,44 @@ package io.mortise.kernel.held;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.ToLongFunction;
 
 /**
  * The limits on held messages. No limit lets one topic exhaust the capacity that others need.
  *
  * @param heapBytes the index size at which topics with many held messages are refused. Other topics
  *     may use 10 % more.
+ * @param quotaBytes returns a tenant's quota {@code delayed.bytes}, or {@link Long#MAX_VALUE}
  */
-public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
+public record HeldLimits(
+        long maxPerTopic, long maxPerTenant, long heapBytes, ToLongFunction<TenantId> quotaBytes) {
     /** Limits undecided messages, because owners keep their own state for each of them. */
     static final int MAX_UNDECIDED_PER_TOPIC = 1_000_000;
 
     /** Up to this number of held messages, a topic may use the reserve of the index. */
     private static final int FEW_MESSAGES = 100_000;
+
+    /** Creates limits without quotas of tenants. */
+    public HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
+        this(maxPerTopic, maxPerTenant, heapBytes, _ -> Long.MAX_VALUE);
+    }
+
+    /** Returns a refusal if a tenant has reached its quota, otherwise null. */
+    @Nullable Refusal quotaRefusal(HeldIndex index, TenantId tenant) {
+        long limit = quotaBytes.applyAsLong(tenant);
+        long bytes = index.bytes(tenant);
+        return bytes < limit
+                ? null
+                : new Refusal(
+                        Reason.QUOTA_EXCEEDED,
+                        "tenant '%s' has %d bytes of delayed messages, and its quota 'delayed.bytes' is %d. Cancel some, or wait until they are due"
+                                .formatted(tenant, bytes, limit));
+    }
 
     /** Returns true for a topic that is among the first to be refused when memory is short. */
     static boolean hasMany(HeldIndex index, Topic topic) {

@@ -37,6 +37,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -489,6 +490,30 @@ public final class StateLog<V> {
             matching.forEach(visitor);
         }
         return complete;
+    }
+
+    /**
+     * Visits each state once without decoding it: as an object, or by its serialized size if it is
+     * packed or offloaded. The visitors may be called under a shard's lock. May block.
+     */
+    public void eachUndecoded(BiConsumer<String, V> objects, ObjIntConsumer<String> serialized) {
+        for (Shard<V> shard : shards) {
+            Set<String> inMemory = new HashSet<>(); // Their rows in the index may be outdated.
+            scan(
+                    shard,
+                    (key, state) -> {
+                        if (sleeping != null) {
+                            inMemory.add(key);
+                        }
+                        objects.accept(key, state);
+                    },
+                    (key, whole) -> {
+                        if (sleeping == null
+                                || (!inMemory.contains(key) && sleeping.exists(shard, key))) {
+                            serialized.accept(key, whole.readableBytes());
+                        }
+                    });
+        }
     }
 
     private boolean scan(

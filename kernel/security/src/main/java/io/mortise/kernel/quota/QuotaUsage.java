@@ -15,6 +15,7 @@ import io.mortise.spi.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /** Measures on the active node what tenants use. Thread-safe. */
 public final class QuotaUsage implements Registration {
@@ -23,13 +24,31 @@ public final class QuotaUsage implements Registration {
     private final TenantQuotas quotas;
     private final Metadata metadata;
     private final Topics topics;
+    private final State state;
     private final Registration sampling;
 
+    /**
+     * Measures the state that a tenant has outside its topics.
+     *
+     * @param sessions counts anew, and the quota then applies to the result. Blocks
+     */
+    public record State(
+            ToLongFunction<TenantId> sessions,
+            ToLongFunction<TenantId> retainedMessages,
+            ToLongFunction<TenantId> retainedBytes,
+            ToLongFunction<TenantId> delayedBytes) {}
+
     /** Takes the first samples, so that a full tenant is refused from the start. Blocks. */
-    public QuotaUsage(TenantQuotas quotas, Metadata metadata, Topics topics, Scheduler scheduler) {
+    public QuotaUsage(
+            TenantQuotas quotas,
+            Metadata metadata,
+            Topics topics,
+            State state,
+            Scheduler scheduler) {
         this.quotas = quotas;
         this.metadata = metadata;
         this.topics = topics;
+        this.state = state;
         sampleAll();
         this.sampling = scheduler.repeat(this::sampleAll, SAMPLE_NANOS);
     }
@@ -42,8 +61,15 @@ public final class QuotaUsage implements Registration {
         }
     }
 
-    /** Applies a tenant's quota of stored bytes to the current size of its topics. Blocks. */
-    public void sampleStorage(TenantId id) {
+    /** Applies a tenant's changed quotas to its current use. Blocks. */
+    public void quotasChanged(TenantId id) {
+        sampleStorage(id);
+        if (quotas.limitOf(id, QuotaKey.SESSIONS) != Long.MAX_VALUE) {
+            var _ = state.sessions.applyAsLong(id);
+        }
+    }
+
+    private void sampleStorage(TenantId id) {
         TenantQuota tenant = quotas.find(id);
         if (tenant != null && tenant.limitsStorage()) {
             tenant.storedBytes(storedBytes(id));
@@ -70,6 +96,10 @@ public final class QuotaUsage implements Registration {
             case CONNECTIONS -> Long.valueOf(tenant == null ? 0 : tenant.connections());
             case PARTITIONS -> Long.valueOf(MetadataLimits.partitionsOf(metadata.image(), id));
             case STORED_BYTES -> Long.valueOf(storedBytes(id));
+            case SESSIONS -> Long.valueOf(state.sessions.applyAsLong(id));
+            case RETAINED_MESSAGES -> Long.valueOf(state.retainedMessages.applyAsLong(id));
+            case RETAINED_BYTES -> Long.valueOf(state.retainedBytes.applyAsLong(id));
+            case DELAYED_BYTES -> Long.valueOf(state.delayedBytes.applyAsLong(id));
         };
     }
 

@@ -57,6 +57,12 @@ final class TenantQuota {
                         || limitsStorage();
     }
 
+    /** Returns a limit, or {@link Long#MAX_VALUE} if it is not set. */
+    long limitOf(QuotaKey key) {
+        Long limit = limits.get(key);
+        return limit == null ? Long.MAX_VALUE : limit;
+    }
+
     boolean limitsMessages() {
         return limitsMessages;
     }

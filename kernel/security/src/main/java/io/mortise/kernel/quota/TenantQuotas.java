@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.quota;
 
-import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.metadata.Metadata;
@@ -22,6 +21,7 @@ import io.mortise.spi.runtime.Clock;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -103,6 +103,17 @@ public final class TenantQuotas implements Quotas, Registration {
     @Override
     public ClientQuota attach(TenantId id) {
         return new Handle(retain(id), false);
+    }
+
+    /** Returns a tenant's limit, or {@link Long#MAX_VALUE} if it is not set. */
+    public long limitOf(TenantId id, QuotaKey key) {
+        TenantQuota tenant = find(id);
+        return tenant == null ? Long.MAX_VALUE : tenant.limitOf(key);
+    }
+
+    /** Returns true if a quota is set for any tenant. */
+    public boolean isSetForAny(QuotaKey key) {
+        return all().stream().anyMatch(it -> it.limitOf(key) != Long.MAX_VALUE);
     }
 
     /** Returns true if a tenant has reached its quota of stored bytes. */

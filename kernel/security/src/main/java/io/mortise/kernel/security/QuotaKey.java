@@ -3,6 +3,7 @@
 package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.Quantity;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -17,7 +18,11 @@ public enum QuotaKey {
     CONSUME_RATE("consume.bytes.per.second", 1),
     CONNECTIONS("connections", 0),
     PARTITIONS("partitions", 0),
-    STORED_BYTES("stored.bytes", 0);
+    STORED_BYTES("stored.bytes", 0),
+    SESSIONS("sessions", 0),
+    RETAINED_MESSAGES("retained.messages", 0),
+    RETAINED_BYTES("retained.bytes", 0),
+    DELAYED_BYTES("delayed.bytes", 0);
 
     private static final String BYTES = "bytes";
 
@@ -32,6 +37,15 @@ public enum QuotaKey {
     /** Returns the name in the API and in the stored definition. */
     public String text() {
         return text;
+    }
+
+    /** Returns the lowest feature level at which every node enforces this quota. */
+    FeatureLevel level() {
+        return switch (this) {
+            case PUBLISH_RATE, CONSUME_RATE, CONNECTIONS, PARTITIONS, STORED_BYTES ->
+                    FeatureLevel.TENANTS_GROUPS_AND_QUOTAS;
+            case SESSIONS, RETAINED_MESSAGES, RETAINED_BYTES, DELAYED_BYTES -> FeatureLevel.PACKS;
+        };
     }
 
     /** Returns the quota with a name, or throws a {@link RefusedException}. */

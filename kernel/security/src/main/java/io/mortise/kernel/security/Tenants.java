@@ -99,6 +99,7 @@ public final class Tenants {
                         return new Change<>(List.of(), false);
                     }
                     checkNew(image, tenant.id());
+                    checkLevel(tenant);
                     var put = new DefinitionPut(OWNER, tenant.id().name(), tenant.text());
                     return new Change<>(List.of(put), true);
                 });
@@ -121,12 +122,25 @@ public final class Tenants {
                                         .formatted(id));
                     }
                     Tenant after = before.with(changes);
+                    checkLevel(after);
                     return after.equals(before)
                             ? new Change<>(List.of(), false)
                             : new Change<>(
                                     List.of(new DefinitionPut(OWNER, id.name(), after.text())),
                                     true);
                 });
+    }
+
+    /** Refuses a quota that a node of an earlier release would ignore. */
+    private void checkLevel(Tenant tenant) {
+        for (QuotaKey key : tenant.quotas().keySet()) {
+            if (!metadata.featureLevel().includes(key.level())) {
+                throw new RefusedException(
+                        Reason.UNSUPPORTED,
+                        "the quota '%s' needs feature level %d. First upgrade and start all members"
+                                .formatted(key.text(), key.level().number()));
+            }
+        }
     }
 
     /** Throws a {@link RefusedException} if a tenant that is not isolated cannot be created. */

@@ -12,9 +12,11 @@ import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
@@ -58,6 +60,16 @@ class TenantDefinitionsTest extends SecurityFixture {
 
             done(member.raiseFeatureLevel(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS));
             assertThat(done(tenants.create(acme))).isTrue();
+
+            Map<QuotaKey, @Nullable Long> sessions = Map.of(QuotaKey.SESSIONS, 5L);
+            var limited = new Tenant(new TenantId("limited"), 0).with(sessions);
+            assertThatThrownBy(() -> done(tenants.changeQuotas(acme.id(), sessions)))
+                    .hasMessageContaining("'sessions' needs feature level 10");
+            assertThatThrownBy(() -> done(tenants.create(limited)))
+                    .hasMessageContaining("'sessions' needs feature level 10");
+
+            done(member.raiseFeatureLevel(FeatureLevel.PACKS));
+            assertThat(done(tenants.changeQuotas(acme.id(), sessions))).isTrue();
         }
     }
 

@@ -43,6 +43,7 @@ final class RetainedStore implements RetainedSink {
     private final RetainedCache cache;
     private final SysTopics sys;
     private final SessionMetadata metadata;
+    private final TenantState tenants;
     private final RetainedIndex index = new RetainedIndex();
 
     /**
@@ -66,7 +67,9 @@ final class RetainedStore implements RetainedSink {
             DeliveryServices services,
             StateCounters counters,
             SysTopics sys,
-            SessionMetadata metadata) {
+            SessionMetadata metadata,
+            TenantState tenants) {
+        this.tenants = tenants;
         this.metadata = metadata;
         this.sys = sys;
         this.log = new StateLog<>("__mortise_retained", new Codec(), services, counters);
@@ -83,9 +86,29 @@ final class RetainedStore implements RetainedSink {
     }
 
     @Override
-    public @Nullable Refusal admit(TenantId tenant, Address address) {
-        Refusal refusal = log.services().memory().admit("a retained message at a new address");
-        return refusal == null || at(tenant, address.toString()) != null ? null : refusal;
+    public @Nullable Refusal admit(
+            TenantId tenant, Address address, Message message, boolean exempt) {
+        String what = "a retained message at a new address";
+        Refusal noMemory = log.services().memory().admit(what);
+        if (noMemory == null && !exempt) {
+            noMemory = tenants.checkHeapShare(tenant, what);
+        }
+        boolean limited = !exempt && message.payload().isReadable();
+        Refusal tooMany = limited ? tenants.checkRetainedMessages(tenant) : null;
+        Refusal tooLarge = limited ? tenants.checkRetainedBytes(tenant) : null;
+        if (noMemory == null && tooMany == null && tooLarge == null) {
+            return null;
+        }
+        RetainedMessage current = at(tenant, address.toString());
+        if (current == null && noMemory != null) {
+            return noMemory;
+        } else if (current == null || current.cleared()) {
+            return tooMany == null ? tooLarge : tooMany;
+        }
+        return tooLarge != null
+                        && SingleMessage.encode(message, 0).readableBytes() > current.sizeBytes()
+                ? tooLarge
+                : null;
     }
 
     @Override
@@ -311,6 +334,7 @@ final class RetainedStore implements RetainedSink {
                 forget(key, current); // A message stays visible during a shard reload.
             }
             count(current, shown);
+            tenants.retainedChanged(key, current, shown);
             return shown;
         }
 

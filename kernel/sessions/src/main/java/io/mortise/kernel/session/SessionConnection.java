@@ -168,6 +168,11 @@ final class SessionConnection implements FailedShards.Dependent {
         SessionOpening opening =
                 SessionOpening.decide(log, key, request, registry.random(), services.clock());
         Refusal full = opening.admit(request.will(), services.memory());
+        if (full == null
+                && opening.kept()
+                && !log.withPinned(key, SessionDirectory::isPersistent)) {
+            full = registry.tenantState().admitSession(request.principal().tenant(), key);
+        }
         if (full != null) {
             refuse(full);
             return;

@@ -206,7 +206,7 @@ public final class SessionDirectory {
     }
 
     /** Returns true if the session is persistent. Other sessions store only their will. */
-    private static boolean isPersistent(@Nullable StoredSession stored) {
+    static boolean isPersistent(@Nullable StoredSession stored) {
         return stored != null && !stored.endsWithConnection();
     }
 

@@ -36,6 +36,14 @@ interface SessionHost {
      */
     @Nullable Refusal admit(String what, boolean stored);
 
+    /**
+     * Returns a refusal if a persistent session's new filter exceeds its tenant's share of the
+     * heap. Only the node that stores the sessions knows that share.
+     */
+    default @Nullable Refusal admitStoredSubscription(TenantId tenant, String filter) {
+        return null;
+    }
+
     /** Returns true if {@link #admit} would refuse stored state. */
     boolean isFull();
 

@@ -32,6 +32,21 @@ public interface SessionMetadata {
                 }
 
                 @Override
+                public long limit(TenantId tenant, Quota quota) {
+                    return Long.MAX_VALUE;
+                }
+
+                @Override
+                public boolean limitsSessions() {
+                    return false;
+                }
+
+                @Override
+                public boolean isIsolated(TenantId tenant) {
+                    return false;
+                }
+
+                @Override
                 public boolean storesFilterForms() {
                     return true;
                 }
@@ -50,6 +65,22 @@ public interface SessionMetadata {
 
     /** Returns a refusal if the tenant has reached its quota of stored bytes, otherwise null. */
     @Nullable Refusal checkStorage(TenantId tenant);
+
+    /** The quotas that {@link TenantState} enforces. */
+    enum Quota {
+        SESSIONS,
+        RETAINED_MESSAGES,
+        RETAINED_BYTES
+    }
+
+    /** Returns a tenant's quota, or {@link Long#MAX_VALUE} if it has none. */
+    long limit(TenantId tenant, Quota quota);
+
+    /** Returns true if any tenant has a quota of sessions. */
+    boolean limitsSessions();
+
+    /** Returns true for a tenant that was created with {@code tenant create}. */
+    boolean isIsolated(TenantId tenant);
 
     /** Returns true if the feature level allows storing {@link FilterForms}. */
     boolean storesFilterForms();

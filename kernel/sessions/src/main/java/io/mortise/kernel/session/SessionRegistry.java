@@ -16,6 +16,7 @@ import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.session.OfflineSessions.WillPublisher;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateIndex;
@@ -57,6 +58,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private static final long FLUSH_NANOS = 2_000_000_000L;
     private static final long LOOK_NANOS = 5_000_000_000L;
     private static final long SAVE_NANOS = 1_000_000_000L;
+    private static final long COUNT_NANOS = 1_000_000_000L;
     private static final long TOMBSTONES_NANOS = 1_000_000_000L;
 
     private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
@@ -74,6 +76,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final RandomGenerator random;
     private final SessionCounters counters;
     private final StateLog<StoredSession> log;
+    private final TenantState tenantState;
     private final RetainedStore retained;
     private final ExactlyOnceMarks marks;
     private final LoopContexts contexts;
@@ -151,7 +154,12 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         states,
                         space == null ? null : new StateIndex(space));
         this.sys = new SysTopics(this::deliverUnstored, services.clock());
-        this.retained = new RetainedStore(services, states, sys, metadata);
+        long heapLimitBytes =
+                services.memory() instanceof BrokerMemory memory
+                        ? memory.stateLimitBytes()
+                        : Long.MAX_VALUE;
+        this.tenantState = new TenantState(log, metadata, services.clock(), heapLimitBytes);
+        this.retained = new RetainedStore(services, states, sys, metadata, tenantState);
         this.tables = new PositionTables(services, states);
         this.throttle = new ResumeThrottle(services, tables);
         this.gauges = new SessionGauges(metrics, log, retained);
@@ -222,6 +230,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                     offline.takeOver();
                     offline.lookAhead();
                 });
+        tenantState.scanIfDue();
         Scheduler scheduler = services.scheduler();
         timers =
                 List.of(
@@ -229,6 +238,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         scheduler.repeat(this::tidy, TIDY_NANOS),
                         scheduler.repeat(cleared::look, TOMBSTONES_NANOS),
                         scheduler.repeat(() -> saves.runRound(Integer.MAX_VALUE), SAVE_NANOS),
+                        scheduler.repeat(tenantState::scanIfDue, COUNT_NANOS),
                         scheduler.repeat(log::flush, FLUSH_NANOS),
                         scheduler.repeat(offline::lookAhead, LOOK_NANOS),
                         scheduler.repeat(() -> tables.sweep(log), TABLE_SWEEP_NANOS));
@@ -454,6 +464,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     @Override
     public SessionMetadata metadata() {
         return metadata;
+    }
+
+    /** Returns the counts of each tenant's retained messages and sessions. */
+    public TenantState tenantState() {
+        return tenantState;
+    }
+
+    @Override
+    public @Nullable Refusal admitStoredSubscription(TenantId tenant, String filter) {
+        return tenantState.admitSubscription(tenant, filter);
     }
 
     ExclusiveClaims claims() {

@@ -283,7 +283,10 @@ final class Subscribing {
                         && existing < EXEMPT_SUBSCRIPTIONS
                         && filter.text().length() <= EXEMPT_FILTER_LENGTH;
         boolean stored = journal.kept() || filter.shared() || subscription.exclusive();
-        return exempt ? null : host.admit("a new subscription", stored);
+        Refusal full = exempt ? null : host.admit("a new subscription", stored);
+        return full == null && journal.kept()
+                ? host.admitStoredSubscription(session.tenant(), filter.text())
+                : full;
     }
 
     /** Adds a shared subscription. It receives no retained messages (MQTT 5.0, 4.8.2). */

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.append.PartitionWriter;
 import io.mortise.kernel.delivery.append.Placement;
 import io.mortise.kernel.delivery.append.Publish;
+import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.message.MessageHeaders;
 import io.mortise.kernel.record.HeaderCursor;
@@ -69,7 +70,7 @@ public final class DelayedPublishes {
      */
     void hold(Placement place, Publish publish, MessageHeaders headers, long nowMillis) {
         PartitionWriter writer = place.writer;
-        Refusal refusal = publish.message().retained() ? admitRetained(place) : null;
+        Refusal refusal = publish.message().retained() ? admitRetained(place, publish) : null;
         if (refusal != null) {
             turn.execute(() -> publish.refuse(refusal));
             return;
@@ -114,14 +115,27 @@ public final class DelayedPublishes {
         new Write(
                         publish,
                         value.length,
-                        () -> held.hold(OWNER, writer.topic(), writer.index(), message),
+                        () -> store(publish.who(), writer, message),
                         _ -> completed(publish, null))
                 .attempt();
     }
 
-    private @Nullable Refusal admitRetained(Placement place) {
+    private CompletionStage<Long> store(
+            PublishingClient who, PartitionWriter to, HeldMessage message) {
+        // AMQP publishes its dead letters as the broker.
+        boolean exempt = who.isExemptFromQuotas() || who.principal().isBroker();
+        return exempt && held instanceof ExemptHolding holding
+                ? holding.holdExempt(OWNER, to.topic(), to.index(), message)
+                : held.hold(OWNER, to.topic(), to.index(), message);
+    }
+
+    private @Nullable Refusal admitRetained(Placement place, Publish publish) {
         return retained.retainsDelayed()
-                ? retained.admit(place.writer.topic().tenant(), place.address)
+                ? retained.admit(
+                        place.writer.topic().tenant(),
+                        place.address,
+                        publish.message(),
+                        publish.who().isExemptFromQuotas())
                 : new Refusal(
                         Reason.UNSUPPORTED,
                         "a delayed message cannot be retained until all nodes are upgraded");

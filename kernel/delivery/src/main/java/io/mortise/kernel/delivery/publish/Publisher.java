@@ -300,7 +300,8 @@ public final class Publisher {
         PublishCallback callback = told;
         SequencedListener sequenced = heard;
         if (message.retained()) {
-            Refusal refusal = retained.admit(tenant, place.address);
+            Refusal refusal =
+                    retained.admit(tenant, place.address, message, who.isExemptFromQuotas());
             if (refusal != null) {
                 Publish refused = new Publish(who, message, exactlyOnce, told, heard);
                 turn.loop().execute(() -> refused.refuse(refusal));

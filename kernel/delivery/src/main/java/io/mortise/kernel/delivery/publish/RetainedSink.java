@@ -26,10 +26,15 @@ public interface RetainedSink {
     Lock placing();
 
     /**
-     * Returns a refusal if the address is new and there is no memory for it, otherwise null. An
-     * empty message also needs memory, because the deletion is remembered for a while.
+     * Returns a refusal if the address is new and there is no memory for it, or if the message adds
+     * to a quota that is reached, otherwise null. An empty message also needs memory, because the
+     * deletion is remembered for a while.
+     *
+     * @param message the borrowed message
+     * @param exempt true if only a full heap may refuse the message
      */
-    default @Nullable Refusal admit(TenantId tenant, Address address) {
+    default @Nullable Refusal admit(
+            TenantId tenant, Address address, Message message, boolean exempt) {
         return null;
     }
 

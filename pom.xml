@@ -319,6 +319,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-journal</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-kernel-security</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -33,6 +33,7 @@
         <module>connectors</module>
         <module>remote</module>
         <module>ingest</module>
+        <module>journal</module>
         <module>broker</module>
     </modules>
 

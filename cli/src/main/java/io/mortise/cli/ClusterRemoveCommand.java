@@ -3,8 +3,18 @@
 
 package io.mortise.cli;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
@@ -14,17 +24,71 @@ import java.util.concurrent.locks.LockSupport;
 @Command(
         name = "remove",
         description =
-                "Removes a node from the cluster, and waits for that. The node exits, and can"
-                        + " return only with an empty data directory.")
+                "Removes a node or a journal group from the cluster, and waits for that. The nodes"
+                        + " exit, and can return only with empty data directories.")
 final class ClusterRemoveCommand extends BrokerCommand {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    @Parameters(paramLabel = "ID", description = "The node's id, as in 'mortise cluster status'.")
-    private int id;
+    @Spec private @Nullable CommandSpec command;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "The node's id, as in 'mortise cluster status'.")
+    private int nodeId;
+
+    @Option(
+            names = "--group",
+            paramLabel = "N",
+            description =
+                    "Drains and removes a journal group. The drain continues without this command.")
+    private @Nullable Integer group;
+
+    @Option(
+            names = "--force",
+            description =
+                    "With --group, for a group without a leader: gives up the records that none of"
+                            + " its running nodes has.")
+    private boolean force;
 
     @Override
     void run(ControlClient broker) {
+        boolean hasNode =
+                requireNonNull(command).commandLine().getParseResult().hasMatchedPositional(0);
+        if (group != null && !hasNode) {
+            removeGroup(broker, group);
+        } else if (hasNode && group == null && !force) {
+            removeNode(broker, nodeId);
+        } else {
+            throw CommandFailure.misused(
+                    "give either a node's ID, or --group N with or without --force");
+        }
+    }
+
+    private void removeGroup(ControlClient broker, int id) {
+        broker.delete("/cluster/groups/" + id + (force ? "?force=true" : ""));
+        String shown = "";
+        for (JsonNode status; (status = find(broker, "groups", id)) != null; ) {
+            if (status.hasNonNull("reason") && !text(status, "reason").equals(shown)) {
+                shown = text(status, "reason");
+                out().println("the drain waits: " + shown);
+                out().flush();
+            }
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
+        }
+        out().println(
+                        "journal group "
+                                + id
+                                + " is removed"
+                                + (force
+                                        ? ". The audit log names any records that were given up"
+                                        : ""));
+        out().flush();
+    }
+
+    private void removeNode(ControlClient broker, int id) {
         boolean own = broker.get("/cluster").path("node").path("id").asInt() == id;
         if (own && broker.isRemote()) {
             throw CommandFailure.misused(
@@ -41,7 +105,7 @@ final class ClusterRemoveCommand extends BrokerCommand {
             }
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (own ? !hasExited() : isListed(broker)) {
+        while (own ? !hasExited() : find(broker, "members", id) != null) {
             if (System.nanoTime() - deadline > 0) {
                 throw CommandFailure.refused(
                         "node " + id + " is still leaving; see 'mortise cluster status'");
@@ -57,15 +121,20 @@ final class ClusterRemoveCommand extends BrokerCommand {
         return Files.exists(directory().resolve("cluster/removed"));
     }
 
-    private boolean isListed(ControlClient broker) {
+    /**
+     * Returns a member or a group, null if it is not listed, or a missing node if that is unknown.
+     */
+    private static @Nullable JsonNode find(ControlClient broker, String list, int id) {
         try {
             return broker.get("/cluster")
                     .path("replication")
-                    .path("members")
+                    .path(list)
                     .valueStream()
-                    .anyMatch(it -> it.path("id").asInt() == id);
+                    .filter(it -> it.path("id").asInt() == id)
+                    .findAny()
+                    .orElse(null);
         } catch (CommandFailure reopening) {
-            return true;
+            return MissingNode.getInstance();
         }
     }
 }

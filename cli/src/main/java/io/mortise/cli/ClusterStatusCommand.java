@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import java.util.stream.Collectors;
+
 /** {@code mortise cluster status}. */
 @Command(
         name = "status",
@@ -86,6 +88,7 @@ final class ClusterStatusCommand extends BrokerCommand {
         }
         table.print(out());
         printBrokerNodes(status.path("brokers"));
+        printGroups(status.path("groups"));
         out().printf(
                         "%nterm %s; this node keeps the Raft log from entry %s%n",
                         text(status, "term"), text(status, "firstIndex"));
@@ -100,6 +103,36 @@ final class ClusterStatusCommand extends BrokerCommand {
         }
         status.path("warnings").forEach(it -> out().println("warning: " + it.asText()));
         out().flush();
+    }
+
+    private void printGroups(JsonNode groups) {
+        if (groups.isEmpty()) {
+            return;
+        }
+        var table = new Table("JOURNAL GROUP", "STATE", "LEADER", "NODES", "IN SYNC", "BYTES");
+        for (JsonNode group : groups) {
+            JsonNode members = group.path("members");
+            table.row(
+                    text(group, "id"),
+                    group.hasNonNull("state") ? text(group, "state") : "registered",
+                    text(group, "leader"),
+                    members.valueStream()
+                            .map(it -> text(it, "id"))
+                            .collect(Collectors.joining(",")),
+                    group.hasNonNull("leader")
+                            ? members.valueStream()
+                                    .filter(it -> it.path("inSync").asBoolean())
+                                    .count()
+                            : "",
+                    text(group, "bytes"));
+        }
+        out().println();
+        table.print(out());
+        for (JsonNode group : groups) {
+            if (group.hasNonNull("reason")) {
+                out().printf("journal group %s: %s%n", text(group, "id"), text(group, "reason"));
+            }
+        }
     }
 
     private void printBrokerNodes(JsonNode nodes) {

@@ -17,13 +17,15 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** {@code mortise cluster local}: runs three nodes as child processes, to try a failover. */
 @Command(
@@ -36,7 +38,7 @@ final class LocalClusterCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 200;
     private static final int RESTART_SECONDS = 10;
     private static final int STOP_SECONDS = 60;
-    private static final int MAX_BROKERS = 20;
+    private static final int MAX_GROUPS = 4;
 
     /** The exit codes with which a broker refuses to start. */
     private static final List<Integer> REFUSED = List.of(1, 2);
@@ -69,6 +71,17 @@ final class LocalClusterCommand implements Callable<Integer> {
             description = "Gives the nodes an object store, in the subfolder 'store'.")
     private boolean store;
 
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description =
+                    "Adds journal groups of three nodes each, and implies --store. It needs"
+                            + " --brokers (default: 0).")
+    private int groups;
+
+    /** The journal nodes that are not started again. */
+    private final Set<LocalNode> retired = new HashSet<>();
+
     /** When each node that has ended is started again, by node id. */
     private final Map<Integer, Long> restartNanos = new HashMap<>();
 
@@ -77,10 +90,21 @@ final class LocalClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (brokers < 0 || brokers > MAX_BROKERS) {
-            throw CommandFailure.misused("--brokers needs a number from 0 to " + MAX_BROKERS);
+        if (brokers < 0 || brokers > LocalNode.MAX_BROKERS) {
+            throw CommandFailure.misused(
+                    "--brokers needs a number from 0 to " + LocalNode.MAX_BROKERS);
         }
-        int lastPort = 65_536 - (LocalNode.NODES + brokers) * LocalNode.PORTS_PER_NODE;
+        if (groups < 0 || groups > MAX_GROUPS) {
+            throw CommandFailure.misused("--groups needs a number from 0 to " + MAX_GROUPS);
+        }
+        if (groups > 0 && brokers == 0) {
+            throw CommandFailure.misused(
+                    "--groups needs --brokers, because only broker nodes write to journal groups");
+        }
+        int lastPort =
+                65_536
+                        - (LocalNode.ids(brokers, groups).max().orElseThrow() + 1)
+                                * LocalNode.PORTS_PER_NODE;
         if (firstPort < 1 || firstPort > lastPort) {
             throw CommandFailure.misused("--port needs a number from 1 to " + lastPort);
         }
@@ -92,13 +116,16 @@ final class LocalClusterCommand implements Callable<Integer> {
                         .toAbsolutePath()
                         .normalize();
         List<LocalNode> nodes =
-                IntStream.range(0, LocalNode.NODES + brokers)
+                LocalNode.ids(brokers, groups)
                         .mapToObj(id -> new LocalNode(id, folder, firstPort))
                         .toList();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
         try {
             for (LocalNode node : nodes) {
-                node.configure(store ? Files.createDirectories(folder.resolve("store")) : null);
+                node.configure(
+                        store || groups > 0
+                                ? Files.createDirectories(folder.resolve("store"))
+                                : null);
             }
             print(
                     "Starting "
@@ -138,11 +165,14 @@ final class LocalClusterCommand implements Callable<Integer> {
                     restartLater(node, process.exitValue());
                 } else if (node.isMember()
                         && process.pid() != reportedPid
-                        && node.serves()
+                        && node.serves(
+                                reportedPid >= 0
+                                        ? 0
+                                        : groups - Math.ceilDiv(retired.size(), LocalNode.NODES))
                         && (reportedPid >= 0
                                 || nodes.stream()
-                                        .skip(LocalNode.NODES)
-                                        .allMatch(LocalNode::serves))) {
+                                        .filter(LocalNode::isBrokerNode)
+                                        .allMatch(it -> it.serves(0)))) {
                     if (reportedPid < 0) {
                         printGuide(nodes);
                     }
@@ -157,6 +187,9 @@ final class LocalClusterCommand implements Callable<Integer> {
     }
 
     private void restartLater(LocalNode node, int exitCode) throws IOException {
+        if (retired.contains(node)) {
+            return;
+        }
         if (REFUSED.contains(exitCode)) {
             List<String> log = Files.readAllLines(node.log());
             String cause =
@@ -164,6 +197,11 @@ final class LocalClusterCommand implements Callable<Integer> {
                             .filter(it -> it.startsWith("mortise: "))
                             .findFirst()
                             .orElse("see " + node.log());
+            if (node.isJournalNode() && cause.contains("was removed")) {
+                retired.add(node);
+                print("Node %s was removed, and stays stopped.".formatted(node.name()));
+                return;
+            }
             throw CommandFailure.refused(
                     "node " + node.name() + " cannot run: " + cause.replaceFirst("^mortise: ", ""));
         }
@@ -182,7 +220,7 @@ final class LocalClusterCommand implements Callable<Integer> {
 
     private void printGuide(List<LocalNode> nodes) {
         var table = new Table("NODE", "KAFKA", "MQTT", "AMQP", "ROCKETMQ", "CONSOLE", "LOG");
-        for (LocalNode node : nodes) {
+        for (LocalNode node : nodes.subList(0, LocalNode.NODES + brokers)) {
             table.row(
                     node.name(),
                     node.port("kafka"),
@@ -196,7 +234,7 @@ final class LocalClusterCommand implements Callable<Integer> {
         table.print(out());
         String servers =
                 nodes.stream()
-                        .skip(brokers == 0 ? 0 : LocalNode.NODES)
+                        .filter(it -> brokers == 0 || it.isBrokerNode())
                         .map(it -> "127.0.0.1:" + it.port("kafka"))
                         .collect(Collectors.joining(","));
         print(
@@ -217,21 +255,28 @@ final class LocalClusterCommand implements Callable<Integer> {
                                 brokers == 0
                                         ? "all three addresses"
                                         : "the addresses of all broker nodes"));
+        if (groups > 0) {
+            print(
+                    """
+                    Write through the journal groups, whose logs are in the folders journal*:
+                      mortise topic create fast --config remote.storage.enable=true --config write.path=journal --data '%2$s'
+                      seq 100000 | kcat -P -b %1$s -t fast
+                    """
+                            .formatted(servers, nodes.getFirst().data()));
+        }
     }
 
     private void stop(List<LocalNode> nodes) {
         synchronized (this) {
             stopping = true;
         }
-        List<Process> processes =
-                nodes.stream().map(LocalNode::process).filter(Objects::nonNull).toList();
-        int members = Math.min(LocalNode.NODES, processes.size());
         // The broker nodes need an active member to end their leases.
-        stopAll(processes.subList(members, processes.size()));
-        stopAll(processes.subList(0, members));
+        stopAll(nodes.stream().filter(LocalNode::isBrokerNode));
+        stopAll(nodes.stream().filter(it -> !it.isBrokerNode()));
     }
 
-    private static void stopAll(List<Process> processes) {
+    private static void stopAll(Stream<LocalNode> nodes) {
+        List<Process> processes = nodes.map(LocalNode::process).filter(Objects::nonNull).toList();
         processes.forEach(Process::destroy);
         try {
             for (Process process : processes) {

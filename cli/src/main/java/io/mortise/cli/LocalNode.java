@@ -3,6 +3,8 @@
 
 package io.mortise.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -16,7 +18,11 @@ import java.util.stream.IntStream;
 /** One node of {@code mortise cluster local}: its folder, its ports and its process. */
 final class LocalNode {
     static final int NODES = 3;
+    static final int MAX_BROKERS = 20;
     static final int PORTS_PER_NODE = 20;
+
+    /** Journal nodes follow all possible broker nodes, so that their ports never change. */
+    private static final int FIRST_JOURNAL_ID = NODES + MAX_BROKERS;
 
     /** The listeners in the order of their ports. */
     private static final List<String> LISTENERS =
@@ -54,8 +60,35 @@ final class LocalNode {
         return id < NODES;
     }
 
-    /** A broker node gets its id from the cluster, so it is shown by its folder. */
+    boolean isBrokerNode() {
+        return !isMember() && !isJournalNode();
+    }
+
+    boolean isJournalNode() {
+        return id >= FIRST_JOURNAL_ID;
+    }
+
+    /** Returns the ids of the members, the broker nodes and the journal nodes. */
+    static IntStream ids(int brokers, int groups) {
+        return IntStream.concat(
+                IntStream.range(0, NODES + brokers),
+                IntStream.range(FIRST_JOURNAL_ID, FIRST_JOURNAL_ID + groups * NODES));
+    }
+
+    private int group() {
+        return 1 + (id - FIRST_JOURNAL_ID) / NODES;
+    }
+
+    /** Returns the id of a member or a journal node in its Raft group. */
+    private int nodeId() {
+        return isMember() ? id : (id - FIRST_JOURNAL_ID) % NODES;
+    }
+
+    /** Only a member is shown by its id, and the others by their folders. */
     String name() {
+        if (isJournalNode()) {
+            return "journal" + group() + "-" + nodeId();
+        }
         return isMember() ? Integer.toString(id) : "broker" + (id - NODES);
     }
 
@@ -76,26 +109,53 @@ final class LocalNode {
         return firstPort + id * PORTS_PER_NODE + offset;
     }
 
+    /** Lists the nodes of the Raft group that begins with an id. */
+    private String peers(int firstId) {
+        return IntStream.range(0, NODES)
+                .mapToObj(
+                        node ->
+                                node
+                                        + "@127.0.0.1:"
+                                        + (firstPort
+                                                + (firstId + node) * PORTS_PER_NODE
+                                                + RAFT_OFFSET))
+                .collect(Collectors.joining(", "));
+    }
+
     /** Writes the node's mortise.yaml, unless an earlier run has written the same ports. */
     void configure(@Nullable Path store) throws IOException {
-        String peers =
-                IntStream.range(0, NODES)
-                        .mapToObj(
-                                node ->
-                                        node
-                                                + "@127.0.0.1:"
-                                                + (firstPort + node * PORTS_PER_NODE + RAFT_OFFSET))
-                        .collect(Collectors.joining(", "));
+        String peers = peers(0);
         Path file = Files.createDirectories(folder.resolve("conf")).resolve("mortise.yaml");
         if (Files.exists(file)) {
             if (!Files.readString(file).contains(peers)) {
                 throw CommandFailure.refused(
                         file + " has other ports; use the same --port as before, or another --dir");
             }
-            if (store != null && !Files.readString(file).contains("remoteStorage")) {
+            if (store != null
+                    && !isJournalNode()
+                    && !Files.readString(file).contains("remoteStorage")) {
                 throw CommandFailure.refused(
-                        file + " has no object store; omit --store, or use another --dir");
+                        file
+                                + " has no object store; omit --store and --groups, or use another"
+                                + " --dir");
             }
+            return;
+        }
+        if (isJournalNode()) {
+            Files.writeString(
+                    file,
+                    """
+                    roles: [journal]
+                    nodeId: %d
+                    cluster:
+                      group: %d
+                      peers: [%s]
+                      meta: [%s]
+                    listeners:
+                      admin: {port: %d}
+                    """
+                            .formatted(
+                                    nodeId(), group(), peers(id - nodeId()), peers, port("admin")));
             return;
         }
         var text =
@@ -148,16 +208,25 @@ final class LocalNode {
         return process;
     }
 
-    /** Returns true if the node is ready and, if it is a member, active. */
-    boolean serves() {
+    /**
+     * Returns true if the node is ready and, if it is a member, active with this many ready groups.
+     */
+    boolean serves(int groups) {
         try {
             var control = new ControlClient(data(), null);
-            return (!isMember()
-                            || control.get("/cluster").path("replication").path("active").asInt(-1)
-                                    == id)
+            return (!isMember() || isActive(control.get("/cluster").path("replication"), groups))
                     && control.get("/health").path("ready").asBoolean();
         } catch (CommandFailure down) {
             return false;
         }
+    }
+
+    private boolean isActive(JsonNode status, int groups) {
+        return status.path("active").asInt(-1) == id
+                && status.path("groups")
+                                .valueStream()
+                                .filter(it -> it.path("state").asText().equals("ready"))
+                                .count()
+                        >= groups;
     }
 }

@@ -100,7 +100,8 @@ final class ClusterRun {
                         60 * SECOND,
                         5_000L << random.nextInt(10),
                         2_000,
-                        5 * SECOND);
+                        5 * SECOND,
+                        true);
         this.bucket = seed < 0 ? new SimulatedBucket(random, trace, defect) : null;
         var setup = new NodeProcess.Setup(size, options, defect, bucket);
         for (int nodeId = 0; nodeId < size; nodeId++) {

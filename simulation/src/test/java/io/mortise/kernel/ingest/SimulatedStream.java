@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.ingest;
 
-import static java.util.Objects.requireNonNull;
-
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.ingest.IngestFrames.Append;
@@ -13,7 +11,7 @@ import io.mortise.kernel.link.Body;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.link.Request;
-import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.PackAdmission;
 import io.mortise.kernel.remote.PackWriter;
@@ -102,14 +100,19 @@ public final class SimulatedStream {
                 new LaneContext(
                         active.clock,
                         active.scheduler,
-                        id -> TierSettings.isPacked(requireNonNull(active.topics.find(id))),
+                        id -> WritePath.of(active.topics.find(id)),
                         RemoteStorageConfig.NONE,
                         30_000,
                         LaneContext.Counters.in(new TestMetrics()));
         this.lanes =
                 new ClientAppends.Lanes(
-                        new Lane(context, null, this::call),
-                        new Lane(context, new Store(), this::call));
+                        new Lane(context, WritePath.MEMBERS, null, this::call),
+                        new Lane(
+                                context,
+                                WritePath.STORE,
+                                new StorePlace(new Store(), context),
+                                this::call),
+                        new Lane(context, WritePath.JOURNAL, null, this::call));
         this.uploading = active.tiering.rewrites().add(this::upload, 6_000);
     }
 
@@ -135,8 +138,7 @@ public final class SimulatedStream {
         closed = true;
         uploading.close();
         intake.close();
-        lanes.members().close();
-        lanes.store().close();
+        lanes.close();
     }
 
     private void later(Runnable task) {

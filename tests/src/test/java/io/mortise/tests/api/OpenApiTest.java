@@ -17,6 +17,7 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
 import io.mortise.tests.cluster.EmbeddedCluster;
+import io.mortise.tests.cluster.EmbeddedGroup;
 import io.swagger.v3.oas.models.SpecVersion;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -125,26 +126,37 @@ class OpenApiTest {
         access(); // last: from then on clients must log in
 
         List<String> answered = new ArrayList<>(api.answered());
-        answered.add(removeMember());
+        answered.addAll(removeGroupAndMember());
         assertThat(answered).containsExactlyInAnyOrderElementsOf(api.contract().operations());
     }
 
-    /** Checks and returns the one operation that needs a cluster. */
-    private static String removeMember() throws Exception {
+    /** Checks and returns the operations that need a cluster. */
+    private static List<String> removeGroupAndMember() throws Exception {
         try (var cluster =
-                new EmbeddedCluster(folder.resolve("cluster"), "", (_, _) -> {}).start()) {
+                        new EmbeddedCluster(
+                                        folder.resolve("cluster"),
+                                        "remoteStorage: {store: directory}",
+                                        (_, _) -> {})
+                                .start();
+                var _ = new EmbeddedGroup(folder, cluster, 1, "").start("ready")) {
             cluster.awaitInSync();
-            String path = "/cluster/members/" + cluster.passive();
-            var request =
-                    new Administration.Request(
-                            "DELETE", "/api/v1" + path, Map.of(), null, new byte[0]);
-            Administration.Response response =
-                    cluster.active().administration().handle(request).toCompletableFuture().get();
-            JsonNode answer = LiveApi.JSON.readTree(response.body());
-
-            assertThat(response.status()).as("%s", answer).isEqualTo(200);
-            return api.contract().check("DELETE", path, new byte[0], 200, answer);
+            check(cluster, "GET", "/cluster");
+            return List.of(
+                    check(cluster, "DELETE", "/cluster/groups/1"),
+                    check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
         }
+    }
+
+    private static String check(EmbeddedCluster cluster, String method, String path)
+            throws Exception {
+        var request =
+                new Administration.Request(method, "/api/v1" + path, Map.of(), null, new byte[0]);
+        Administration.Response response =
+                cluster.active().administration().handle(request).toCompletableFuture().get();
+        JsonNode answer = LiveApi.JSON.readTree(response.body());
+
+        assertThat(response.status()).as("%s", answer).isEqualTo(200);
+        return api.contract().check(method, path, new byte[0], 200, answer);
     }
 
     private static void topics() {

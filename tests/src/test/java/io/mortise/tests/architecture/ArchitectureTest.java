@@ -103,7 +103,8 @@ final class ArchitectureTest {
             List.of(
                     "io.mortise.kernel.connector.",
                     "io.mortise.kernel.remote.",
-                    "io.mortise.kernel.ingest.");
+                    "io.mortise.kernel.ingest.",
+                    "io.mortise.kernel.journal.");
 
     private static final int MAX_CLASS_CYCLE = 10;
 

@@ -452,9 +452,8 @@ class BrokerNodesTest {
                 .hasMessageContaining("holds the data of a member");
         assertThatThrownBy(() -> cluster.startBrokerNode(14, "nodeId: 3"))
                 .hasMessageContaining("gets its id from the cluster");
-        assertThatThrownBy(
-                        () -> EmbeddedCluster.builder(cluster.data(14)).config("roles: [journal]"))
-                .hasMessageContaining("cannot run apart");
+        assertThatThrownBy(() -> EmbeddedCluster.builder(cluster.data(14)).config("roles: [meta]"))
+                .hasMessageContaining("[broker] or [journal]");
         assertThatThrownBy(
                         () ->
                                 EmbeddedCluster.builder(cluster.data(14))

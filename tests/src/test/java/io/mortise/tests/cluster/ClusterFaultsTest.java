@@ -199,6 +199,7 @@ class ClusterFaultsTest {
                                 network,
                                 disks,
                                 brokerNodes,
+                                0,
                                 FaultRun.BROKER_CONFIG + moreConfig);
                 var run = new FaultRun(cluster)) {
             network.forwardFromNodes(postgres.port());

@@ -227,6 +227,15 @@ final class ClusterNetwork implements AutoCloseable {
         }
     }
 
+    /** Limits the rate at which a node sends to all others together. */
+    void limitSending(int id, long bytesPerSecond) throws IOException, InterruptedException {
+        run(
+                id,
+                "tc",
+                "qdisc replace dev peers root tbf rate %dbps burst 128kb latency 50ms"
+                        .formatted(bytesPerSecond));
+    }
+
     /** Restores all links. */
     void heal() throws IOException, InterruptedException {
         for (Link link : cutLinks) {

@@ -4,7 +4,11 @@ package io.mortise.tests.cluster;
 
 import static java.util.stream.Collectors.joining;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.mortise.cli.Main;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
@@ -38,6 +42,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int PORTS_PER_PEER = 2;
+    static final int GROUP_SIZE = 3;
     private static final int LOG_LINES_PER_LIFE = 60;
 
     private enum State {
@@ -56,6 +61,12 @@ public final class ClusterProcesses implements AutoCloseable {
     private final int members;
     private final Path directory;
     private final String brokerNodeConfig;
+
+    /** The lines of the section {@code cluster} with which other nodes find the members. */
+    private final String metaSettings;
+
+    private final IntFunction<String> peerHost;
+    private final List<Integer> brokerNodes = new ArrayList<>();
 
     /** Prepares the nodes in subfolders of {@code directory}, but does not start them. */
     public ClusterProcesses(Path directory, int size) throws IOException {
@@ -79,14 +90,17 @@ public final class ClusterProcesses implements AutoCloseable {
             String moreConfig,
             String... clusterSettings)
             throws IOException {
-        String section = size == 1 ? "" : clusterSection(size, peerHost, clusterSettings);
+        String section =
+                size == 1
+                        ? ""
+                        : clusterSection(IntStream.range(0, size), peerHost, clusterSettings);
         this.members = size;
+        this.peerHost = peerHost;
         this.directory = directory;
-        this.brokerNodeConfig =
-                "roles: [broker]\n"
-                        + section.replace("  peers:", "  meta:")
-                                .replaceAll("(?m)^  (?!meta:|key:).*\n", "")
-                        + moreConfig;
+        this.metaSettings =
+                section.replace("  peers:", "  meta:")
+                        .replaceAll("(?m)^(?!  meta:|  key:).*\n", "");
+        this.brokerNodeConfig = "roles: [broker]\ncluster:\n" + metaSettings + moreConfig;
         for (int id = 0; id < size; id++) {
             String config = "nodeId: " + id + "\n" + section + moreConfig;
             nodes.add(new BrokerProcess(directory.resolve("node-" + id), config));
@@ -103,6 +117,7 @@ public final class ClusterProcesses implements AutoCloseable {
             ClusterNetwork network,
             FaultyDisks disks,
             int brokerNodes,
+            int groups,
             String moreConfig)
             throws IOException {
         Path key = directory.resolve("cluster.key");
@@ -114,14 +129,17 @@ public final class ClusterProcesses implements AutoCloseable {
         var cluster =
                 new ClusterProcesses(
                         directory,
-                        network.size() - brokerNodes,
+                        network.size() - brokerNodes - groups * GROUP_SIZE,
                         network::address,
                         moreConfig,
                         "key: " + key);
+        for (int i = 0; i < brokerNodes; i++) {
+            cluster.addBrokerNode();
+        }
+        for (int group = 1; group <= groups; group++) {
+            cluster.addGroup(group);
+        }
         for (int id = 0; id < network.size(); id++) {
-            if (id >= cluster.size()) {
-                cluster.addBrokerNode();
-            }
             cluster.node(id)
                     .under(
                             Stream.concat(
@@ -135,10 +153,10 @@ public final class ClusterProcesses implements AutoCloseable {
         return cluster;
     }
 
-    private static String clusterSection(int size, IntFunction<String> host, String... settings) {
+    private static String clusterSection(
+            IntStream ids, IntFunction<String> host, String... settings) {
         String peers =
-                IntStream.range(0, size)
-                        .mapToObj(
+                ids.mapToObj(
                                 id ->
                                         id
                                                 + "@"
@@ -157,11 +175,61 @@ public final class ClusterProcesses implements AutoCloseable {
     public int addBrokerNode() throws IOException {
         nodes.add(new BrokerProcess(directory.resolve("node-" + nodes.size()), brokerNodeConfig));
         states.add(State.DOWN);
-        return nodes.size() - 1;
+        brokerNodes.add(nodes.size() - 1);
+        return brokerNodes.getLast();
     }
 
     List<Integer> brokerNodes() {
-        return IntStream.range(members, nodes.size()).boxed().toList();
+        return List.copyOf(brokerNodes);
+    }
+
+    /** Prepares a journal group, and returns the indexes of its nodes, which are also their ids. */
+    public List<Integer> addGroup(int number) throws IOException {
+        List<Integer> ids =
+                IntStream.range(nodes.size(), nodes.size() + GROUP_SIZE).boxed().toList();
+        String section =
+                clusterSection(ids.stream().mapToInt(it -> it), peerHost, "group: " + number)
+                        + metaSettings;
+        for (int id : ids) {
+            nodes.add(
+                    new BrokerProcess(
+                            directory.resolve("node-" + id),
+                            "roles: [journal]\nnodeId: " + id + "\n" + section));
+            states.add(State.DOWN);
+        }
+        return ids;
+    }
+
+    /** Waits until this many journal groups are ready and in sync, and returns their status. */
+    public List<JsonNode> awaitGroups(int count) throws InterruptedException {
+        List<JsonNode> ready = new ArrayList<>();
+        await(
+                count + " ready groups",
+                () -> {
+                    ready.clear();
+                    try {
+                        new ObjectMapper()
+                                .readTree(
+                                        node(awaitActive())
+                                                .command("cluster", "status", "--format", "json"))
+                                .path("groups")
+                                .valueStream()
+                                .filter(
+                                        it ->
+                                                it.path("state").asText().equals("ready")
+                                                        && it.path("members")
+                                                                .valueStream()
+                                                                .allMatch(
+                                                                        node ->
+                                                                                node.path("inSync")
+                                                                                        .asBoolean()))
+                                .forEach(ready::add);
+                    } catch (IOException reopening) {
+                        return false;
+                    }
+                    return ready.size() == count;
+                });
+        return ready;
     }
 
     /** Starts every node that is down, and waits until a node is active. */
@@ -229,6 +297,13 @@ public final class ClusterProcesses implements AutoCloseable {
         return node(id).stop();
     }
 
+    /** Waits until a node has ended by itself, and returns its log. */
+    String awaitExit(int id) {
+        transition(id, State.RUNNING, State.DOWN);
+        Await.until("the end of node " + id, () -> !node(id).isAlive());
+        return node(id).log();
+    }
+
     /** Suspends a node with SIGSTOP. */
     public void suspend(int id) throws IOException, InterruptedException {
         transition(id, State.RUNNING, State.SUSPENDED);
@@ -260,7 +335,7 @@ public final class ClusterProcesses implements AutoCloseable {
                 () -> {
                     active.clear();
                     for (int id : ids(State.RUNNING)) {
-                        if (isActive(id)) {
+                        if (id < members && isActive(id)) {
                             active.add(id);
                         }
                     }
@@ -365,8 +440,7 @@ public final class ClusterProcesses implements AutoCloseable {
     /** Returns one listener's port on each node, as in {@code ports(BrokerProcess::mqttPort)}. */
     public List<Integer> ports(ToIntFunction<BrokerProcess> listener) {
         // Clients use only the broker nodes, if there are any.
-        return nodes.stream()
-                .skip(nodes.size() > members ? members : 0)
+        return (brokerNodes.isEmpty() ? nodes.stream() : brokerNodes.stream().map(nodes::get))
                 .map(listener::applyAsInt)
                 .toList();
     }

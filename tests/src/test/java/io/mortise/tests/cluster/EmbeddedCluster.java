@@ -108,7 +108,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** Returns {@code cluster.peers} of a node: the founders, and all nodes up to itself. */
-    private String peers(int nodeId) {
+    String peers(int nodeId) {
         return IntStream.rangeClosed(0, Math.max(nodeId, NODES.getLast()))
                 .mapToObj(
                         id ->

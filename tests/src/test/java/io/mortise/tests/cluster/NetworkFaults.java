@@ -172,7 +172,7 @@ final class NetworkFaults {
         run.awaitFurtherProgress();
     }
 
-    private List<Link> links(int id, Direction direction) {
+    List<Link> links(int id, Direction direction) {
         List<Link> links = new ArrayList<>();
         for (int other = 0; other < network.size(); other++) {
             if (other != id && direction != Direction.OUTBOUND) {

@@ -118,6 +118,49 @@ class RollingUpgradeTest {
         }
     }
 
+    @Test
+    void anUpgradedClusterGainsUsesAndRemovesAJournalGroup() throws Exception {
+        String store =
+                "  storage-directory: {path: '%s'}\nremoteStorage: {store: directory}\n"
+                        .formatted(Files.createDirectory(directory.resolve("bucket")));
+        try (var postgres = new PostgresServer();
+                var cluster = new ClusterProcesses(directory, 3, FaultRun.BROKER_CONFIG + store);
+                var run = new FaultRun(cluster)) {
+            int brokerNode = cluster.addBrokerNode();
+            cluster.addBrokerNode();
+            IntStream.range(0, 5).forEach(id -> cluster.node(id).installFrom(previous));
+            cluster.start();
+            run.start(postgres, directory);
+            for (int id = 0; id < 5; id++) {
+                restart(cluster, run, id, current);
+            }
+            List<Integer> group = cluster.addGroup(1);
+            cluster.start().awaitGroups(1);
+            BrokerProcess entry = cluster.node(brokerNode);
+
+            entry.command(
+                    "topic",
+                    "config",
+                    "kafka-idempotent",
+                    "--set",
+                    "remote.storage.enable=true",
+                    "--set",
+                    "write.path=journal");
+            cluster.await(
+                    "packs",
+                    () -> cluster.awaitGroups(1).getFirst().path("bytes").asLong() > 20_000);
+            run.beginBurst();
+            entry.command("topic", "config", "kafka-idempotent", "--set", "write.path=members");
+            entry.command("cluster", "remove", "--group", "1");
+            for (int id : group) {
+                assertThat(cluster.awaitExit(id)).contains("was removed");
+            }
+
+            run.awaitProgress(run.recordFault("the removal of the group"));
+            run.stopAndCheck();
+        }
+    }
+
     /** Follows the manual's procedure for one node. */
     private static void restart(ClusterProcesses cluster, FaultRun run, int id, Path home)
             throws Exception {

@@ -40,6 +40,15 @@ final class ConfigScanner {
             cluster: {meta: ['0@127.0.0.1:9100', '1@127.0.0.1:9200', '2@127.0.0.1:9300']}
             """;
 
+    static final String JOURNAL_NODE =
+            """
+            roles: [journal]
+            cluster:
+              group: 1
+              peers: ['0@127.0.0.1:9400', '1@127.0.0.1:9500', '2@127.0.0.1:9600']
+              meta: ['0@127.0.0.1:9100', '1@127.0.0.1:9200', '2@127.0.0.1:9300']
+            """;
+
     private ConfigScanner() {}
 
     static void add(Inventory inventory, String name, String example)

@@ -35,6 +35,7 @@ final class SettingScanner {
         var inventory = new Inventory();
         ConfigScanner.add(inventory, "member", ConfigScanner.MEMBER);
         ConfigScanner.add(inventory, "broker node", ConfigScanner.BROKER_NODE);
+        ConfigScanner.add(inventory, "journal node", ConfigScanner.JOURNAL_NODE);
         for (JsonNode config : JSON.readTree(broker.get("/api/v1/configs")).get("configs")) {
             inventory.add(
                     "topic " + config.get("name").asText(),

@@ -192,6 +192,17 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>mortise-kernel-journal</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/journal/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/journal/target/mortise-kernel-journal-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>mortise-kernel-security</id>
                         <phase>validate</phase>
                         <goals>

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.ClusterStatus;
+import io.mortise.kernel.cluster.JournalGroups;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.broker.Broker;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * {@code /cluster}: the broker's identity, and its numbers of topics, users, rules and connectors.
@@ -29,7 +31,10 @@ public final class ClusterRoutes {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_POLLS = 400;
 
-    record Replication(@JsonUnwrapped ClusterStatus status, List<BrokerLeases.Status> brokers) {}
+    record Replication(
+            @JsonUnwrapped ClusterStatus status,
+            List<BrokerLeases.Status> brokers,
+            List<JournalGroups.Status> groups) {}
 
     private ClusterRoutes() {}
 
@@ -64,15 +69,15 @@ public final class ClusterRoutes {
                 "DELETE",
                 "/cluster/members/{id}",
                 Right.toBroker(Operation.ALTER),
-                call -> remove(call, member));
+                call -> remove(call.variable("id"), call::idle, member));
     }
 
-    private static Object remove(AdminCall call, @Nullable ClusterNode member) {
+    static Object remove(String text, Consumer<Runnable> idle, @Nullable ClusterNode member) {
         if (member == null) {
             throw AdminCall.invalid(
                     "this broker is a single node: its mortise.yaml has no section 'cluster'");
         }
-        String text = call.variable("id");
+
         if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
             throw AdminCall.invalid("'" + text + "' is not a node id");
         }
@@ -80,7 +85,7 @@ public final class ClusterRoutes {
         member.remove(id);
         // The active node cannot see its own removal, which follows its handover.
         if (id != member.nodeId()) {
-            call.idle(() -> awaitRemoval(member, id));
+            idle.accept(() -> awaitRemoval(member, id));
         }
         return Map.of("id", id, "removed", member.members().roster().find(id) == null);
     }
@@ -112,7 +117,10 @@ public final class ClusterRoutes {
         row.put("rules", image.rules().size());
         row.put("connectors", image.connectors().size());
         if (member != null) {
-            row.put("replication", new Replication(member.status(), member.brokers().status()));
+            row.put(
+                    "replication",
+                    new Replication(
+                            member.status(), member.brokers().status(), member.groups().status()));
         }
         return row;
     }

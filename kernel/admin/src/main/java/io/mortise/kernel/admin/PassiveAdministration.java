@@ -152,11 +152,6 @@ public final class PassiveAdministration implements InactiveNode {
                 image.clusterId(), self, nodes, image, "cluster", version, member);
     }
 
-    /** Returns true if this node has opened its listeners and reaches a ready active node. */
-    public boolean isReady() {
-        return waitingFor().isEmpty();
-    }
-
     private List<String> waitingFor() {
         try {
             int active = activeNode();

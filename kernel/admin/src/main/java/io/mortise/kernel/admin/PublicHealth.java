@@ -44,6 +44,8 @@ final class PublicHealth {
             case "remote-fenced" -> summary("the object store does not belong to this broker");
             case "remote-ahead" -> summary("the object store is newer than this broker's data");
             case "remote-behind" -> summary("the object store is not up to date");
+            case "group-unavailable" -> summary("a journal group cannot be used");
+            case "group-full" -> summary("a journal group is full");
             case "no-leader" -> summary("no node of the cluster is active");
             case "member-down" -> summary("a node of the cluster is down");
             case "replica-behind" -> summary("a node of the cluster has not caught up");

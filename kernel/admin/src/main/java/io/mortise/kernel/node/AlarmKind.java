@@ -27,7 +27,9 @@ public enum AlarmKind {
     REMOTE_FENCED,
     REMOTE_AHEAD,
     REMOTE_BEHIND,
-    WRITE_FALLBACK;
+    WRITE_FALLBACK,
+    GROUP_UNAVAILABLE,
+    GROUP_FULL;
 
     /** Returns the name in the API and in metrics. */
     public String label() {

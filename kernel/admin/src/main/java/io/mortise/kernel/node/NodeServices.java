@@ -3,6 +3,8 @@
 package io.mortise.kernel.node;
 
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.plugin.PluginKind;
@@ -51,6 +53,12 @@ public final class NodeServices {
                         || image.topics().values().stream()
                                 .anyMatch(TopicEntry::hasRemoteRecords))) {
             throw missing("this broker uses an object store", "remote");
+        }
+        ClusterConfig cluster = config.cluster();
+        if (find(JournalRole.class) == null
+                && ((cluster != null && cluster.journal() != null)
+                        || !JournalGroup.present(image).isEmpty())) {
+            throw missing("this broker uses journal groups", "journal");
         }
     }
 

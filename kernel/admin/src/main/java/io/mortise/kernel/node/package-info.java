@@ -4,10 +4,10 @@
  * The contract between a node and its optional services, which are modules that the rest of the
  * kernel does not import.
  *
- * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code config}, {@code delivery},
- * {@code link}, {@code listener}, {@code metadata}, {@code metrics}, {@code mirror}, {@code
- * partition}, {@code partition.settings}, {@code plugin}, {@code position}, {@code runtime}, {@code
- * session}, {@code topic}.
+ * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code cluster.peer}, {@code config},
+ * {@code delivery}, {@code link}, {@code listener}, {@code metadata}, {@code metrics}, {@code
+ * mirror}, {@code partition}, {@code partition.settings}, {@code plugin}, {@code position}, {@code
+ * runtime}, {@code session}, {@code topic}.
  *
  * <ul>
  *   <li>A broker without an optional module serves all protocols, and refuses data that needs the

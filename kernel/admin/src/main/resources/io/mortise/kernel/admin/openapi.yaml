@@ -2017,6 +2017,7 @@ paths:
                             commitIndex: {type: integer, format: int64}
                             inSync: {type: boolean}
                             maxFeatureLevel: {type: [integer, 'null']}
+                            resources: {type: [object, 'null'], additionalProperties: true, description: 'Its process and its disks, or null if it is unreachable'}
                             directoryId: {type: string, description: 'The identity of the data directory, or empty before the founding'}
                             membership: {type: string, x-extensible-enum: [joining, voter, leaving]}
                             keys: {type: array, items: {type: string}, description: 'The fingerprints of the cluster keys, the presented one first'}
@@ -2034,12 +2035,33 @@ paths:
                             connections: {type: [integer, 'null'], description: The connections that the node serves itself}
                             relayedConnections: {type: [integer, 'null'], description: Its connections to the active node on behalf of clients}
                             remote: {type: [string, 'null'], description: '`ready`, or why the node cannot use the object store'}
+                            appendedBytes:
+                              type: [object, 'null']
+                              description: What the node has appended since it connected, without forwarded requests. `members` has the stubs and the batches that are in no pack
+                              properties: {members: {type: integer, format: int64}, journal: {type: integer, format: int64}, store: {type: integer, format: int64}}
                             sessions: {type: [integer, 'null']}
                             endpoints:
                               type: array
                               items:
                                 type: object
                                 properties: {listener: {type: string}, host: {type: string}, port: {type: integer}}
+                      groups:
+                        type: array
+                        description: The journal groups. Their figures are null on a passive member, and while a group has no leader
+                        items:
+                          type: object
+                          properties:
+                            id: {type: integer}
+                            state: {type: [string, 'null'], x-extensible-enum: [ready, full, unavailable, draining]}
+                            leader: {type: [integer, 'null']}
+                            bytes: {type: [integer, 'null'], format: int64, description: 'The size of its packs, of which each node has a copy'}
+                            writtenBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that its leader has taken since its election}
+                            reason: {type: [string, 'null'], description: 'Why it is not ready, or why its drain does not proceed'}
+                            members:
+                              type: array
+                              items:
+                                type: object
+                                properties: {id: {type: integer}, address: {type: string}, inSync: {type: [boolean, 'null']}}
                       warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -2061,6 +2083,28 @@ paths:
                 properties:
                   id: {type: integer}
                   removed: {type: boolean, description: False while the removal continues in the background}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /cluster/groups/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    delete:
+      operationId: removeJournalGroup
+      tags: [broker]
+      summary: Begin to drain and remove a journal group
+      description: Needs `alter` on the cluster resource `broker`. The drain has ended when `GET /cluster` no longer lists the group.
+      parameters:
+        - {name: force, in: query, schema: {type: boolean, default: false}, description: 'For a group without a leader: gives up the records that none of its running nodes has'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, removed]
+                properties:
+                  id: {type: integer}
+                  removed: {type: boolean, description: True if an earlier request has removed the group}
         default: {$ref: '#/components/responses/Refused'}
 
   /tenants:

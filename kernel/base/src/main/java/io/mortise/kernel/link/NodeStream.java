@@ -42,10 +42,11 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * One connection between a broker node and the active node. Frames arrive in the order in which
- * they were sent, and requests may be answered in any order. It always reads, so senders limit what
- * they have in flight. Handlers and callbacks run on the connection's event loop. Methods that send
- * are thread-safe, and all others are confined to that loop.
+ * One connection between a broker node and the active node, or from either to a journal node.
+ * Frames arrive in the order in which they were sent, and requests may be answered in any order. It
+ * always reads, so senders limit what they have in flight. Handlers and callbacks run on the
+ * connection's event loop. Methods that send are thread-safe, and all others are confined to that
+ * loop.
  */
 public final class NodeStream {
     /** Completes the requests of a closed stream. They may have taken effect. */

@@ -77,7 +77,13 @@ public enum Op {
     READ_STORED(51, 10),
     STORE_STATE(52, 10),
     STORE_PROBE(53, 10),
-    UPLOAD(54, 10);
+    UPLOAD(54, 10),
+
+    // Streams to journal nodes.
+    JOURNAL_STATE(55, 11),
+    PUT_PACK(56, 11),
+    READ_PACK(57, 11),
+    LEDGER_END(58, 11);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

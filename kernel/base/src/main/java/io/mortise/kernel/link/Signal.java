@@ -16,7 +16,10 @@ public enum Signal implements Request {
     /** The broker node has named all its sessions. */
     LISTED(Op.LISTED),
     /** Asks a broker node for its clients. */
-    CLIENTS(Op.CLIENTS);
+    CLIENTS(Op.CLIENTS),
+
+    /** Asks a journal node whether it takes packs. */
+    JOURNAL_STATE(Op.JOURNAL_STATE);
 
     private final Op op;
 

@@ -226,7 +226,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             NodeParts.registerAuthenticators(core, security);
             plugins.register(protocols);
             plugins.register(admins);
-            var components = new BrokerNode(core, services, mirrors, sessions);
+            var components = new BrokerNode(core, services, mirrors, sessions, link.peers());
             core.services().all().forEach(it -> it.openBrokerNode(components));
             closings.push(link::leave);
             link.start(this);

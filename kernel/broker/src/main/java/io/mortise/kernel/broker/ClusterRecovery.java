@@ -81,6 +81,14 @@ final class ClusterRecovery {
                     "mortise.yaml has no section 'cluster', which is needed to ask the other nodes."
                             + " Use the configuration with which the member ran");
         }
+        if (config.journal() != null) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "a journal group is not recovered. Start its surviving nodes, and run 'mortise"
+                            + " cluster remove --group "
+                            + config.journal().group()
+                            + "' on a member");
+        }
         return new ClusterRecovery(options, config).run(force);
     }
 

@@ -15,6 +15,7 @@ import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.AppendOrder;
@@ -22,13 +23,17 @@ import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.JournalRole;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.PendingMigration;
+import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.runtime.SystemRandom;
+import io.mortise.kernel.security.AdministratorImport;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.session.SessionLending;
 import io.mortise.kernel.session.SessionRegistry;
@@ -45,6 +50,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -66,6 +72,11 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     private final ClusterNode cluster;
     private final NodeCore core;
     private final NodeComponents node;
+
+    /** Null unless this node has only the role {@code journal}. */
+    private final @Nullable JournalRole journal;
+
+    private final CompletableFuture<Refusal> exit = new CompletableFuture<>();
 
     // Both are null until the node is connected.
     private volatile @Nullable MemberRelay relay;
@@ -115,6 +126,10 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             Metadata metadata = cluster.replicator().metadata();
             NodeStorage.adopt(metadata, runtime, directory);
             this.core = NodeParts.core(runtime, metadata, this::isPassive);
+            this.journal =
+                    config.cluster().journal() == null
+                            ? null
+                            : core.services().find(JournalRole.class);
             core.plugins().shareWith(new ClusterBundlePeers(cluster));
             var storage =
                     new NodeStorage(runtime, core, directory, cluster.replicator().replicas());
@@ -161,12 +176,28 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                                 this::isReady),
                         MemberRelay::close);
         passive = new PassiveServices(node, cluster, relay, closings);
+        cluster.removal().thenAccept(exit::complete);
+        if (journal != null) {
+            journal.connect(core, cluster, node.logs(), node.topics(), exit::complete);
+        }
         return entered.runAfterBoth(logsOpened(), () -> {});
+    }
+
+    /** Returns a stage that completes when the node must stop for good, with the reason. */
+    CompletionStage<Refusal> exit() {
+        return exit;
     }
 
     private NodeDescription describe(@Nullable String lastFailure) {
         List<Endpoint> endpoints =
-                new ConfiguredListeners(options, options.config()).plannedEndpoints();
+                new ConfiguredListeners(options, options.config())
+                        .plannedEndpoints().stream()
+                                .filter(
+                                        it ->
+                                                journal == null
+                                                        || it.listener()
+                                                                .equals(ListenerConfig.ADMIN))
+                                .toList();
         var shared = closings.add(new SharedSettings(node, cluster), SharedSettings::close);
         return new NodeDescription(
                 version(),
@@ -188,6 +219,9 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         if (!cluster.join()) {
             return false;
         }
+        if (journal != null) {
+            return true;
+        }
         // Loading the protocols' classes would take a large part of a failover.
         Replicator replicator = cluster.replicator();
         core.environment()
@@ -206,6 +240,10 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     /** Starts serving clients. If this fails, the caller must close the node. */
     void activate() throws IOException, InterruptedException {
         cluster.raiseFeatureLevel().toCompletableFuture().join();
+        if (journal != null) {
+            leadGroup(journal);
+            return;
+        }
         requireNonNull(relay).activate();
         node.logs().promote();
         requireNonNull(passive).activate();
@@ -214,7 +252,33 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         // Without a lease no request can be answered, so waiting for it delays no other client.
         listeners().fenceInput(cluster.replicator()::awaitLease);
         serve(this);
-        AdminForwarding.serve(cluster.link(), administration());
+        AdminForwarding.serve(cluster.link(), administration()::handle);
+    }
+
+    /** The group has users of its own, who may read its metrics and its status. */
+    private void leadGroup(JournalRole role) {
+        PassiveServices services = requireNonNull(passive);
+        PluginEnvironment environment = core.environment();
+        node.logs().promote();
+        role.lead();
+        Stages.join(environment.metadata().nameCluster(node.directory().clusterId()));
+        closings.push(new UsersFileActivation(node, services.security(), cluster).start());
+        AdministratorImport.run(
+                options.conf(), environment.metadata(), services.security(), environment.random());
+        AdminForwarding.serve(
+                cluster.link(),
+                request ->
+                        CompletableFuture.supplyAsync(
+                                () -> services.administration().handle(request),
+                                environment.scheduler()::execute));
+        closings.push(node.readiness()::stopping);
+        node.readiness().sessionsReplayed();
+        node.readiness().started();
+    }
+
+    /** Returns the console's line for the log of an active node, or null. */
+    @Nullable String consoleNotice() {
+        return journal == null ? console().notice() : null;
     }
 
     /**

@@ -133,9 +133,7 @@ final class MemberSupervisor implements AutoCloseable {
                                             failure == null
                                                     ? new Entered()
                                                     : new Refused(failure)));
-            opened.cluster()
-                    .removal()
-                    .thenAccept(it -> fresh.queue.add(new Refused(it.asException())));
+            opened.exit().thenAccept(it -> fresh.queue.add(new Refused(it.asException())));
             return opened;
         } catch (IOException | RuntimeException failed) {
             opened.close();
@@ -268,7 +266,7 @@ final class MemberSupervisor implements AutoCloseable {
                 nodeId,
                 term,
                 TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - electedNanos));
-        String console = current.console().notice();
+        String console = current.consoleNotice();
         if (console != null) {
             LOG.info(console);
         }

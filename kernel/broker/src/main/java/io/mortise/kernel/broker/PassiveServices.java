@@ -5,6 +5,8 @@ package io.mortise.kernel.broker;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.admin.InactiveNode;
+import io.mortise.kernel.admin.JournalAdministration;
 import io.mortise.kernel.admin.PassiveAdministration;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.cluster.ClusterNode;
@@ -29,7 +31,8 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  *
  * <p>{@link ActiveServices} continues with the same security services, authenticators and control
- * socket, and restarts the admin plugins with their full context.
+ * socket, and restarts the admin plugins with their full context. A journal node keeps these
+ * services when it is elected.
  */
 final class PassiveServices {
 
@@ -42,7 +45,7 @@ final class PassiveServices {
 
     private final BrokerSecurity security;
     private final ConsoleAccess console;
-    private final PassiveAdministration administration;
+    private final InactiveNode administration;
 
     private final @Nullable ControlServer control;
 
@@ -69,7 +72,8 @@ final class PassiveServices {
                         security,
                         node.core().listeners(),
                         node.config());
-        this.administration =
+        boolean journal = requireNonNull(node.options().config().cluster()).journal() != null;
+        var member =
                 new PassiveAdministration(
                         node.directory().nodeId(),
                         BrokerLifecycle.version(),
@@ -78,8 +82,12 @@ final class PassiveServices {
                         node.core().listeners(),
                         console.logins(),
                         new StorageRoutes(node.logs(), node.topicNames(), node.disks()::usage),
-                        relay::isListening,
+                        journal ? () -> true : relay::isListening,
                         node.readiness()::health);
+        this.administration =
+                journal
+                        ? new JournalAdministration(member, cluster, node.readiness()::health)
+                        : member;
         var admins =
                 new PassiveAdminActivator(
                         administration,
@@ -136,7 +144,11 @@ final class PassiveServices {
 
     /** Returns true if this node relays clients to a ready active node. */
     boolean isReady() {
-        return administration.isReady();
+        return administration.health().ready();
+    }
+
+    InactiveNode administration() {
+        return administration;
     }
 
     BrokerSecurity security() {

@@ -12,6 +12,7 @@ import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
 import io.mortise.kernel.metadata.ImageChunks;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -319,11 +320,12 @@ final class Restore {
             metadata.change(
                             now ->
                                     new Metadata.Change<>(
-                                            Stream.concat(
+                                            Stream.of(
                                                             RestoreMark.records(
-                                                                    now, found.highestEpoch())
-                                                                    .stream(),
-                                                            records.stream())
+                                                                    now, found.highestEpoch()),
+                                                            JournalGroup.removal(now),
+                                                            records)
+                                                    .flatMap(List::stream)
                                                     .toList(),
                                             true))
                     .toCompletableFuture()

@@ -11,7 +11,6 @@ import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.admin.Administration.Response;
 
@@ -29,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Carries requests of the command line from a passive node to the active one. They come from the
@@ -49,17 +49,19 @@ public final class AdminForwarding {
     private final Semaphore slots = new Semaphore(MAX_REQUESTS);
 
     /** Makes a node's link pass forwarded requests to its administration. */
-    public static void serve(PeerLink link, Administration administration) {
+    public static void serve(
+            PeerLink link, Function<Request, CompletionStage<Response>> administration) {
         link.serveAdministration(bytes -> handle(administration, bytes));
     }
 
-    private static CompletionStage<byte[]> handle(Administration administration, byte[] bytes) {
+    private static CompletionStage<byte[]> handle(
+            Function<Request, CompletionStage<Response>> administration, byte[] bytes) {
         try {
             int headBytes = ByteBuffer.wrap(bytes).getInt();
             Head head = JSON.readValue(bytes, Integer.BYTES, headBytes, Head.class);
             byte[] body = Arrays.copyOfRange(bytes, Integer.BYTES + headBytes, bytes.length);
             return administration
-                    .handle(
+                    .apply(
                             new Request(
                                     head.method(),
                                     head.path(),

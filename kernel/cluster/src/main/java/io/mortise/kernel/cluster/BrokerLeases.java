@@ -15,6 +15,7 @@ import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.broker.Broker.Node;
 
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -50,6 +52,13 @@ public final class BrokerLeases {
             List<Endpoint> endpoints) {}
 
     /**
+     * The bytes that a node has appended in frames since it connected to the active node.
+     *
+     * @param members the size of the stubs, and of the batches that are in no pack
+     */
+    public record AppendedBytes(long members, long journal, long store) {}
+
+    /**
      * A node as the admin API shows it. The last fields are null without a current report.
      *
      * @param remote {@code ready}, or why the node cannot use the object store; null if the cluster
@@ -63,11 +72,13 @@ public final class BrokerLeases {
             @Nullable Integer relayedConnections,
             @Nullable Integer sessions,
             List<Endpoint> endpoints,
-            @Nullable String remote) {}
+            @Nullable String remote,
+            @Nullable AppendedBytes appendedBytes) {}
 
     private final Metadata metadata;
     private final Map<Integer, Report> reports = new ConcurrentSkipListMap<>();
     private final Map<Integer, String> stores = new ConcurrentSkipListMap<>();
+    private final Map<Integer, Supplier<AppendedBytes>> appends = new ConcurrentSkipListMap<>();
 
     BrokerLeases(Metadata metadata) {
         this.metadata = metadata;
@@ -165,6 +176,12 @@ public final class BrokerLeases {
         stores.compute(id, (_, _) -> state);
     }
 
+    /** Sets the source of a node's appended bytes, until the result is closed. */
+    public Registration reportAppends(int id, Supplier<AppendedBytes> source) {
+        appends.put(id, source);
+        return () -> appends.remove(id, source);
+    }
+
     /** Returns the nodes that accept clients. */
     public List<Node> serving() {
         return reports.entrySet().stream()
@@ -178,8 +195,9 @@ public final class BrokerLeases {
     }
 
     private Status status(Lease lease, @Nullable Report report) {
+        Supplier<AppendedBytes> appended = appends.get(lease.id);
         return report == null
-                ? new Status(lease.id, lease.version, null, null, null, null, List.of(), null)
+                ? new Status(lease.id, lease.version, null, null, null, null, List.of(), null, null)
                 : new Status(
                         lease.id,
                         lease.version,
@@ -188,6 +206,7 @@ public final class BrokerLeases {
                         report.relayedConnections,
                         report.sessions,
                         report.endpoints,
-                        stores.get(lease.id));
+                        stores.get(lease.id),
+                        appended == null ? null : appended.get());
     }
 }

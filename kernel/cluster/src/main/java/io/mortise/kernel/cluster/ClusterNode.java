@@ -92,6 +92,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Replicator replicator;
     private final NodeRegistry registry;
     private final BrokerLeases brokers;
+    private final JournalGroups groups;
     private final ClusterView view;
     private final ClusterMetrics metrics;
     private final ReplicaMonitor monitor;
@@ -162,7 +163,8 @@ public final class ClusterNode implements AutoCloseable {
                         ReplicationOptions.of(
                                 config.electionTimeoutMillis(),
                                 config.maxRaftLogBytes(),
-                                config.copyBytesPerSecond()),
+                                config.copyBytesPerSecond(),
+                                config.journal() == null),
                         files,
                         metadata,
                         faults,
@@ -175,6 +177,7 @@ public final class ClusterNode implements AutoCloseable {
         replicator.onDamage(this::yieldIfDamaged);
         this.registry = new NodeRegistry(replicator.metadata());
         this.brokers = new BrokerLeases(replicator.metadata());
+        this.groups = new JournalGroups(replicator.metadata());
         this.followingRoster =
                 ClusterDefinitions.onRoster(replicator.metadata(), this::rosterStored);
         this.view = new ClusterView(() -> known.roster().members(), nodeId);
@@ -212,6 +215,10 @@ public final class ClusterNode implements AutoCloseable {
 
     public BrokerLeases brokers() {
         return brokers;
+    }
+
+    public JournalGroups groups() {
+        return groups;
     }
 
     public KnownMembers members() {

@@ -6,6 +6,7 @@ package io.mortise.kernel.cluster;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -42,7 +43,13 @@ final class FeatureLevelRaiser {
         if (metadata.featureLevel() != FeatureLevel.LATEST) {
             FeatureLevel limit =
                     brokerNodes.supported(BrokerLeases.stored(metadata.image()), clock.nanoTime());
-            supported = limit.includes(supported) ? supported : limit;
+            supported =
+                    FeatureLevel.of(
+                            JournalGroup.present(metadata.image()).stream()
+                                    .mapToInt(JournalGroup::maxFeatureLevel)
+                                    .reduce(
+                                            Math.min(limit.number(), supported.number()),
+                                            Math::min));
         }
 
         if (raising.isDone() && !metadata.featureLevel().includes(supported)) {

@@ -4,6 +4,7 @@ package io.mortise.kernel.ingest;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.delivery.append.StampedAppend;
 import io.mortise.kernel.delivery.message.PartitionKey;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
@@ -63,11 +65,14 @@ final class AppendIntake {
     private final Services services;
     private final Executor loop;
     private final Runnable sendMetadata;
-    private final long[] nextNumbers = new long[Lane.STORE + 1];
+    private final long[] nextNumbers = new long[Lane.PATHS.size()];
 
     /** The requests of the clients of which one has to wait, by client. */
     private final LongObjectHashMap<ArrayDeque<RequestAppend>> waiting = new LongObjectHashMap<>();
 
+    private final LongAdder frameBytes = new LongAdder();
+    private final LongAdder journalBytes = new LongAdder();
+    private final LongAdder storeBytes = new LongAdder();
     private PackAdmission.@Nullable Proof proof;
     private boolean closed;
 
@@ -116,6 +121,7 @@ final class AppendIntake {
                                                 tiering != null && tiering.areRewritesBehind(),
                                                 results)));
         for (Group group : request.groups()) {
+            group.entries().forEach(this::count);
             List<Slot> slots = frame.add(group, services.topics());
             Client client = group.client();
             if (client == null) {
@@ -125,6 +131,20 @@ final class AppendIntake {
             }
         }
         frame.seal();
+    }
+
+    private void count(Entry entry) {
+        frameBytes.add(entry.batch().readableBytes());
+        if (entry.isStub()) {
+            BatchStub stub = BatchStub.read(entry.batch(), 0);
+            (stub.pack().isInStore() ? storeBytes : journalBytes).add(stub.length());
+        }
+    }
+
+    /** Thread-safe. */
+    BrokerLeases.AppendedBytes appendedBytes() {
+        return new BrokerLeases.AppendedBytes(
+                frameBytes.sum(), journalBytes.sum(), storeBytes.sum());
     }
 
     private Registration admitStubs(Append request) {
@@ -142,7 +162,7 @@ final class AppendIntake {
         }
         return requireNonNull(services.tiering(), "a stub without a confirmed store")
                 .packAdmission()
-                .admit(proof, BatchStub.read(stub.batch(), 0).pack().epoch());
+                .admit(proof, BatchStub.read(stub.batch(), 0).pack());
     }
 
     private void requirePacked(PartitionKey key) {

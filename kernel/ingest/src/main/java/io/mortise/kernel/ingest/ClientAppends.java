@@ -31,7 +31,17 @@ import java.util.function.Supplier;
  */
 final class ClientAppends implements AppendStream {
     /** The lanes of one stream. */
-    record Lanes(Lane members, Lane store) {}
+    record Lanes(Lane members, Lane store, Lane journal) {
+        /** Returns the lanes that put packs, the slower one first. */
+        List<Lane> packing() {
+            return List.of(store, journal);
+        }
+
+        void close() {
+            members.close();
+            packing().forEach(Lane::close);
+        }
+    }
 
     private final long number;
     private final String protocol;
@@ -70,7 +80,7 @@ final class ClientAppends implements AppendStream {
     @Override
     public boolean writesToStore(Topic topic) {
         Lanes lanes = current.get();
-        return lanes != null && lanes.store.packs(topic.id());
+        return lanes != null && (lanes.store.packs(topic.id()) || lanes.journal.packs(topic.id()));
     }
 
     @Override
@@ -82,14 +92,9 @@ final class ClientAppends implements AppendStream {
             fail();
             return true;
         }
-        boolean packed =
-                append.batches().stream()
-                        .anyMatch(
-                                it ->
-                                        it.bytes().readableBytes() >= Pack.MIN_BATCH_BYTES
-                                                && lanes.store.packs(it.topic().id()));
-        boolean slow = packed || unansweredPacked > 0;
-        Lane wanted = slow ? lanes.store : lanes.members;
+        Lane wanted = choose(lanes, append);
+        boolean slow = !wanted.equals(lanes.members);
+        boolean packed = slow && needsPack(wanted, append);
         if (unanswered > 0 && !wanted.equals(lane)) {
             onIdle = retry;
             return false;
@@ -109,6 +114,24 @@ final class ClientAppends implements AppendStream {
                         results ->
                                 ForeignExecutors.on(loop, () -> answered(packed, results, done))));
         return true;
+    }
+
+    /** A request follows the unanswered ones in a slower lane, instead of waiting for them. */
+    private Lane choose(Lanes lanes, AppendStream.Append append) {
+        for (Lane candidate : lanes.packing()) {
+            if ((unansweredPacked > 0 && candidate.equals(lane)) || needsPack(candidate, append)) {
+                return candidate;
+            }
+        }
+        return lanes.members;
+    }
+
+    private static boolean needsPack(Lane lane, AppendStream.Append append) {
+        return append.batches().stream()
+                .anyMatch(
+                        it ->
+                                it.bytes().readableBytes() >= Pack.MIN_BATCH_BYTES
+                                        && lane.packs(it.topic().id()));
     }
 
     /** The active node sees only a stub, and must never take a client's batch for one. */

@@ -10,6 +10,7 @@ import io.mortise.kernel.ingest.IngestFrames.Group;
 import io.mortise.kernel.ingest.LaneFrame.State;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Request;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TopicId;
@@ -22,9 +23,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -34,13 +36,15 @@ import java.util.function.BiConsumer;
  * Thread-safe; callbacks run under its lock, and must only hand a task over.
  */
 final class Lane implements MessageLane {
-    /** The number of the lane whose batches are all inline. */
-    static final int MEMBERS = 0;
+    /** The write paths by the number of their lane on the stream. */
+    static final List<WritePath> PATHS =
+            List.of(WritePath.MEMBERS, WritePath.STORE, WritePath.JOURNAL);
 
-    static final int STORE = 1;
+    /** The number of closed frames that may wait in a lane without a place for packs. */
+    private static final int MAX_INLINE_FRAMES = 4;
 
-    private static final int MAX_PUTS = 4;
-    private static final int MAX_PACK_BYTES = 8 << 20;
+    /** The unanswered bytes at which a lane is full while rewrites are behind. */
+    private static final int MAX_SLOWED_BYTES = 8 << 20;
 
     /** With fewer frames in flight, one without a pack does not wait for further batches. */
     private static final int FEW_FRAMES = 4;
@@ -62,7 +66,8 @@ final class Lane implements MessageLane {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final LaneContext context;
-    private final @Nullable PackStore store;
+    private final WritePath path;
+    private final @Nullable PackPlace place;
     private final BiConsumer<Request, NodeStream.Callback> stream;
 
     // Guarded by this.
@@ -81,13 +86,15 @@ final class Lane implements MessageLane {
     /** The time of the earliest pending timer, or null. */
     private @Nullable Long wakeNanos;
 
-    /** Creates the lane {@link #STORE}, or {@link #MEMBERS} without a store. */
+    /** Creates a lane. Without a place, all its batches are inline. */
     Lane(
             LaneContext context,
-            @Nullable PackStore store,
+            WritePath path,
+            @Nullable PackPlace place,
             BiConsumer<Request, NodeStream.Callback> stream) {
         this.context = context;
-        this.store = store;
+        this.path = path;
+        this.place = place;
         this.stream = stream;
         this.nextFallbackNanos = context.clock().nanoTime();
         this.nextPutNanos = nextFallbackNanos;
@@ -95,16 +102,16 @@ final class Lane implements MessageLane {
 
     @Override
     public boolean packs(TopicId topic) {
-        return context.packed().test(topic);
+        return context.paths().apply(topic) == path;
     }
 
     @Override
     public synchronized boolean hasRoom(Runnable otherwise) {
         // A slowed lane must not queue more than it answers within the timeouts of clients.
         long limit =
-                store != null && !store.isReady()
+                place != null && !place.isReady()
                         ? 2 * context.config().fallbackBytesPerSecond()
-                        : rewritesBehind ? MAX_PACK_BYTES : Long.MAX_VALUE;
+                        : rewritesBehind ? MAX_SLOWED_BYTES : Long.MAX_VALUE;
         boolean room =
                 closed || closedBytes + open.sizeBytes() < Math.min(limit, context.maxBytes());
         if (!room) {
@@ -144,20 +151,20 @@ final class Lane implements MessageLane {
     }
 
     private int maxPuts() {
-        return rewritesBehind ? 1 : MAX_PUTS;
+        return rewritesBehind ? 1 : place == null ? MAX_INLINE_FRAMES : place.maxPuts();
     }
 
     /** A frame that could not proceed anyway stays open until it is full. */
     private boolean closeOpenFrame() {
-        boolean packs = store != null && store.isReady();
+        PackPlace ready = place != null && place.isReady() ? place : null;
         long lingerNanos =
-                packs
-                        ? TimeUnit.MILLISECONDS.toNanos(context.config().flushMillis())
+                ready != null
+                        ? ready.lingerNanos(unsent.isEmpty() && sent.isEmpty())
                         : sent.size() < FEW_FRAMES ? 0 : INLINE_LINGER_NANOS;
         boolean due =
                 open.sizeBytes()
-                                >= (packs
-                                        ? Math.min(MAX_PACK_BYTES, context.maxBytes() / 2)
+                                >= (ready != null
+                                        ? Math.min(ready.maxPackBytes(), context.maxBytes() / 2)
                                         : MAX_INLINE_BYTES)
                         || (open.sizeBytes() > 0
                                 && unsent.size() < maxPuts()
@@ -182,30 +189,43 @@ final class Lane implements MessageLane {
     }
 
     private void prepare(LaneFrame frame) {
-        if (store == null) {
+        if (place == null) {
             frame.inline(0);
             return;
         }
         List<Group> groups = frame.wholeGroups();
-        var pack = new Pack(groups, context.packed());
-        if (pack.batchBytes() == 0 || !store.isReady() || frame.refusals >= MAX_REFUSALS) {
+        var pack = new Pack(groups, topic -> context.paths().apply(topic) != WritePath.MEMBERS);
+        if (pack.batchBytes() == 0 || !place.isReady() || frame.refusals >= MAX_REFUSALS) {
             frame.inline(pack.batchBytes());
             return;
         }
         frame.state = State.PUTTING;
         long startNanos = context.clock().nanoTime();
-        new PackPut(pack, groups, store, context.scheduler())
-                .start()
-                .thenAcceptAsync(
-                        stubs -> putEnded(frame, stubs, pack.batchBytes(), startNanos),
-                        context.scheduler()::execute);
+        Executor background = context.scheduler()::execute;
+        var content = new CompletableFuture<byte[]>();
+        var _ =
+                content.thenCompose(
+                                bytes ->
+                                        place.put(bytes)
+                                                .thenApplyAsync(
+                                                        id -> pack.withStubs(groups, id, bytes),
+                                                        background))
+                        .whenComplete(
+                                (stubs, _) ->
+                                        putEnded(frame, stubs, pack.batchBytes(), startNanos));
+        // It starts last, so that the put cannot end inside this call.
+        var _ = content.completeAsync(pack::content, background);
     }
 
     private synchronized void putEnded(
-            LaneFrame frame, Optional<List<Group>> stubs, int bytes, long startNanos) {
+            LaneFrame frame, @Nullable List<Group> stubs, int bytes, long startNanos) {
         long now = context.clock().nanoTime();
         nextPutNanos = now + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - startNanos));
-        stubs.ifPresentOrElse(it -> frame.packed(it, bytes), () -> frame.inline(bytes));
+        if (stubs == null) {
+            frame.inline(bytes);
+        } else {
+            frame.packed(stubs, bytes);
+        }
         advance();
     }
 
@@ -226,7 +246,7 @@ final class Lane implements MessageLane {
                             + TimeUnit.SECONDS.toNanos(frame.fallbackBytes())
                                     / context.config().fallbackBytesPerSecond();
         }
-        Append request = frame.send(store == null ? MEMBERS : STORE);
+        Append request = frame.send(PATHS.indexOf(path));
         unsent.remove(frame.number);
         sent.add(frame);
         sentBytes += frame.sentBytes();
@@ -243,9 +263,9 @@ final class Lane implements MessageLane {
         sentBytes -= frame.sentBytes();
         if (refusal == null) {
             Appended response = Appended.read(body);
-            rewritesBehind = store != null && response.rewritesBehind();
+            rewritesBehind = place != null && response.rewritesBehind();
             closedBytes -= frame.sizeBytes();
-            frame.complete(response.results(), context.counters());
+            frame.complete(response.results(), context.counters(), path);
             signalRoom();
         } else {
             repeat(frame, refusal);
@@ -262,8 +282,8 @@ final class Lane implements MessageLane {
         boolean onlyOutOfTurn = refusal.reason() == Reason.OUT_OF_ORDER_SEQUENCE;
         frame.state = onlyOutOfTurn ? State.READY : State.WAITING;
         frame.refusals += onlyOutOfTurn ? 0 : 1;
-        if (store != null && refusal.reason() == Reason.REMOTE_UNAVAILABLE) {
-            store.failed(refusal.message());
+        if (place != null && refusal.reason() == Reason.REMOTE_UNAVAILABLE) {
+            place.failed(refusal.message());
         }
     }
 

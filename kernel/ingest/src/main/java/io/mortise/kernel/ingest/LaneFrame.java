@@ -8,6 +8,7 @@ import io.mortise.kernel.ingest.IngestFrames.Append;
 import io.mortise.kernel.ingest.IngestFrames.Entry;
 import io.mortise.kernel.ingest.IngestFrames.Group;
 import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.protocol.AppendStream.Result;
 
@@ -119,7 +120,7 @@ final class LaneFrame {
         return request;
     }
 
-    void complete(List<Result> results, LaneContext.Counters counters) {
+    void complete(List<Result> results, LaneContext.Counters counters, WritePath path) {
         int next = 0;
         long bytes = 0;
         for (Submission submission : sent) {
@@ -130,7 +131,7 @@ final class LaneFrame {
                 bytes += entry.batch().readableBytes();
             }
         }
-        counters.store().add(packedBytes);
+        counters.of(path).add(packedBytes);
         counters.fallback().add(fallbackBytes);
         counters.members().add(Math.max(0, bytes - packedBytes - fallbackBytes));
     }

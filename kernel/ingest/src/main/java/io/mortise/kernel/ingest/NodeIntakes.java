@@ -17,7 +17,7 @@ import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
-import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.remote.PackAdmission;
 import io.mortise.kernel.remote.TierService;
 import io.mortise.kernel.remote.service.ObjectStoreService;
@@ -83,7 +83,8 @@ final class NodeIntakes {
     private Stream<String> fallbacks() {
         if (problems.isEmpty()
                 || services.tiering() == null
-                || node.topics().all().stream().noneMatch(TierSettings::isPacked)) {
+                || node.topics().all().stream()
+                        .noneMatch(it -> WritePath.of(it) == WritePath.STORE)) {
             return Stream.empty();
         }
         return problems.entrySet().stream()
@@ -107,6 +108,7 @@ final class NodeIntakes {
                 });
         stream.on(Op.STORE_PROBE, StoreProbe::read, served::probe);
         stream.onClose(served::close);
+        stream.onClose(leases.reportAppends(nodeId, served.intake::appendedBytes)::close);
     }
 
     /** One stream. Confined to its event loop. */

@@ -11,17 +11,16 @@ import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.PluginEnvironment;
-import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.remote.PackWriter;
 import io.mortise.kernel.remote.service.ObjectStoreService;
-import io.mortise.spi.TopicId;
-import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
 import io.netty.channel.Channel;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -50,15 +49,10 @@ final class NodeLanes {
                 new LaneContext(
                         environment.clock(),
                         environment.scheduler(),
-                        this::isPacked,
+                        id -> WritePath.of(node.delivery().topics().find(id)),
                         node.core().config().remoteStorage(),
                         Math.min(MAX_LANE_BYTES, Runtime.getRuntime().maxMemory() / 16),
                         LaneContext.Counters.in(environment.metrics().kernel()));
-    }
-
-    private boolean isPacked(TopicId id) {
-        Topic topic = node.delivery().topics().find(id);
-        return topic != null && TierSettings.isPacked(topic);
     }
 
     /** Called on the stream's event loop. */
@@ -88,18 +82,27 @@ final class NodeLanes {
 
     private void open(NodeStream stream) {
         var store = new ConfirmedStore(writer, stream, context.scheduler());
+        PackPlace.OfGroups groups = node.core().services().find(PackPlace.OfGroups.class);
         var opened =
                 new ClientAppends.Lanes(
-                        new Lane(context, null, stream::call),
-                        new Lane(context, store, stream::call));
+                        new Lane(context, WritePath.MEMBERS, null, stream::call),
+                        new Lane(
+                                context,
+                                WritePath.STORE,
+                                new StorePlace(store, context),
+                                stream::call),
+                        new Lane(
+                                context,
+                                WritePath.JOURNAL,
+                                groups == null ? null : groups.place(),
+                                stream::call));
         lanes = opened;
         stream.onClose(
                 () -> {
                     lanes = null;
-                    opened.members().close();
-                    opened.store().close();
+                    opened.close();
                 });
-        node.sessions().use(stream, opened.store());
+        node.sessions().use(stream, List.copyOf(opened.packing()));
         if (context.config().store() != null) {
             node.mirrors().use(store);
             context.scheduler().execute(store::check);

@@ -11,7 +11,6 @@ import io.mortise.kernel.remote.PackWriter;
 import io.mortise.kernel.remote.Rewrite;
 import io.mortise.spi.TopicId;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -53,10 +52,7 @@ final class Pack {
         return sizeBytes - Long.BYTES + positions.size() * BatchFormat.HEADER_BYTES;
     }
 
-    /**
-     * Puts the pack, and returns the groups with stubs in place of the selected batches. Blocks.
-     */
-    List<Group> put(PackStore store, List<Group> groups) throws IOException {
+    byte[] content() {
         byte[] content = ByteBuffer.allocate(sizeBytes).putLong(PackWriter.HEADER).array();
         positions.forEach(
                 (entry, position) ->
@@ -66,7 +62,11 @@ final class Pack {
                                         content,
                                         position,
                                         bodyBytes(entry)));
-        PackId id = store.put(content);
+        return content;
+    }
+
+    /** Returns the groups with stubs in place of the selected batches. */
+    List<Group> withStubs(List<Group> groups, PackId id, byte[] content) {
         return groups.stream()
                 .map(
                         group ->

@@ -2,14 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.ingest;
 
-import io.mortise.kernel.ingest.IngestFrames.Group;
+import io.mortise.kernel.record.PackId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Scheduler;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -17,9 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stores the pack of one frame. A put that fails or is slow is repeated once, as a new pack, and
- * the first success counts. Otherwise the batches go inline, so that no client sees the failure.
- * Thread-safe.
+ * Puts one pack into the object store. A put that fails or is slow is repeated once, as a new pack,
+ * and the first success counts. Otherwise the batches go inline, so that no client sees the
+ * failure. Thread-safe.
  */
 final class PackPut {
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -27,25 +25,22 @@ final class PackPut {
     private static final long MAX_SLOW_NANOS = TimeUnit.SECONDS.toNanos(14);
     private static final long REPETITION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Pack pack;
-    private final List<Group> groups;
+    private final byte[] content;
     private final PackStore store;
     private final Scheduler scheduler;
     private final AtomicBoolean repeated = new AtomicBoolean();
     private final AtomicInteger failures = new AtomicInteger();
-    private final CompletableFuture<Optional<List<Group>>> result = new CompletableFuture<>();
+    private final CompletableFuture<PackId> result = new CompletableFuture<>();
 
-    PackPut(Pack pack, List<Group> groups, PackStore store, Scheduler scheduler) {
-        this.pack = pack;
-        this.groups = groups;
+    PackPut(byte[] content, PackStore store, Scheduler scheduler) {
+        this.content = content;
         this.store = store;
         this.scheduler = scheduler;
     }
 
-    /** Returns the groups with their stubs, or nothing if the store has failed. */
-    CompletionStage<Optional<List<Group>>> start() {
+    CompletionStage<PackId> start() {
         long slowNanos =
-                Math.min(MAX_SLOW_NANOS, SLOW_NANOS + SLOW_NANOS_PER_BYTE * pack.batchBytes());
+                Math.min(MAX_SLOW_NANOS, SLOW_NANOS + SLOW_NANOS_PER_BYTE * content.length);
         Registration slow = scheduler.schedule(this::repeat, slowNanos);
         Registration late =
                 scheduler.schedule(
@@ -61,7 +56,7 @@ final class PackPut {
 
     private void attempt() {
         try {
-            result.complete(Optional.of(pack.put(store, groups)));
+            result.complete(store.put(content));
         } catch (IOException | RuntimeException e) {
             if (failures.incrementAndGet() == 1) {
                 repeat();
@@ -82,7 +77,7 @@ final class PackPut {
     private void giveUp(String why) {
         if (!result.isDone()) {
             store.failed(why);
-            result.complete(Optional.empty());
+            result.completeExceptionally(new IOException(why));
         }
     }
 }

@@ -6,7 +6,7 @@ import io.mortise.kernel.record.PackId;
 
 import java.io.IOException;
 
-/** Where a lane puts its packs. Thread-safe. */
+/** The object store as a broker node has had it confirmed. Thread-safe. */
 interface PackStore {
     boolean isReady();
 

@@ -21,6 +21,12 @@ import java.util.TreeSet;
 public final class BrokerConfigReader {
     private static final List<String> ROLES = List.of("meta", "journal", "broker");
 
+    private enum Roles {
+        ALL,
+        BROKER,
+        JOURNAL
+    }
+
     private final String file;
 
     private BrokerConfigReader(String file) {
@@ -50,7 +56,7 @@ public final class BrokerConfigReader {
 
     private BrokerConfig read(Section root) throws ConfigException {
         int nodeId = root.integer("nodeId", 0, 0, Integer.MAX_VALUE);
-        boolean brokerNode = isBrokerNode(root);
+        Roles roles = roles(root);
         int cores = Runtime.getRuntime().availableProcessors();
         int eventLoops = root.integer("eventLoops", Math.min(2, cores), 1, 1_024);
         Map<String, ListenerConfig> listeners =
@@ -73,9 +79,12 @@ public final class BrokerConfigReader {
         Carrier carrier = metadataSection.choice("carrier", Carrier.class, Carrier.LOCAL);
         var clusterReader = new ClusterReader(root.section("cluster"));
         ClusterConfig cluster =
-                brokerNode
-                        ? clusterReader.readBrokerNode()
-                        : clusterReader.read(nodeId, carrier, listeners.values());
+                switch (roles) {
+                    case ALL -> clusterReader.read(nodeId, carrier, listeners.values());
+                    case BROKER -> clusterReader.readBrokerNode();
+                    case JOURNAL ->
+                            clusterReader.readJournalNode(nodeId, carrier, listeners.values());
+                };
         MetadataConfig metadata = metadata(metadataSection, carrier, nodeId);
         RemoteStorageConfig remote =
                 RemoteStorageConfig.read(root.section("remoteStorage"), metadata, topics);
@@ -84,7 +93,7 @@ public final class BrokerConfigReader {
             plugins.merge(
                     "storage-tiered",
                     new PluginSection(
-                            Map.of("cacheBytes", brokerNode ? "0" : "1GB"),
+                            Map.of("cacheBytes", roles == Roles.BROKER ? "0" : "1GB"),
                             root.where("remoteStorage")),
                     (given, implied) -> given.settings().isEmpty() ? implied : given);
         }
@@ -115,24 +124,35 @@ public final class BrokerConfigReader {
                 remote);
     }
 
-    private boolean isBrokerNode(Section root) throws ConfigException {
+    private static Roles roles(Section root) throws ConfigException {
         Set<String> roles = new TreeSet<>(root.list("roles", ROLES));
-        boolean brokerNode = roles.equals(Set.of("broker"));
-        if (!brokerNode && !roles.equals(new TreeSet<>(ROLES))) {
+        if (roles.equals(Set.of("broker"))) {
+            if (root.integer("nodeId", 0, 0, Integer.MAX_VALUE) != 0) {
+                throw root.fault(
+                        "nodeId",
+                        "must not be set on a broker node, which gets its id from the cluster");
+            }
+            return Roles.BROKER;
+        }
+        if (roles.equals(Set.of("journal"))) {
+            for (String name : List.of("topics", "remoteStorage")) {
+                if (!root.section(name).keys().isEmpty()) {
+                    throw root.fault(
+                            name, "has no effect on a journal node: set it on the members");
+                }
+            }
+            return Roles.JOURNAL;
+        }
+        if (!roles.equals(new TreeSet<>(ROLES))) {
             throw root.fault(
                     "roles",
                     "value "
                             + roles
                             + " is not allowed; allowed: "
                             + ROLES
-                            + " or [broker] (the roles journal and meta cannot run apart)");
+                            + ", [broker] or [journal]");
         }
-        if (brokerNode && root.integer("nodeId", 0, 0, Integer.MAX_VALUE) != 0) {
-            throw root.fault(
-                    "nodeId",
-                    "must not be set on a broker node, which gets its id from the cluster");
-        }
-        return brokerNode;
+        return Roles.ALL;
     }
 
     private static TopicPolicy topics(Section section) throws ConfigException {

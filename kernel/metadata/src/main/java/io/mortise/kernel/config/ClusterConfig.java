@@ -23,6 +23,8 @@ import java.util.List;
  * @param brokerTimeoutSeconds the silence after which a broker node loses its lease
  * @param brokerNode true if this node has only the role {@code broker}. {@code peers} are then the
  *     members of {@code cluster.meta}
+ * @param journal null unless this node has only the role {@code journal}. {@code peers} are then
+ *     the nodes of its group
  */
 public record ClusterConfig(
         List<Peer> peers,
@@ -31,12 +33,41 @@ public record ClusterConfig(
         long maxRaftLogBytes,
         long copyBytesPerSecond,
         int brokerTimeoutSeconds,
-        boolean brokerNode) {
+        boolean brokerNode,
+        @Nullable Journal journal) {
     public static final int MAX_MEMBERS = 7;
+
+    /** The number of a journal node's group, and the members of the cluster that it serves. */
+    public record Journal(int group, List<Peer> meta) {
+        public Journal {
+            meta = List.copyOf(meta);
+        }
+    }
+
     static final int BROKER_TIMEOUT_SECONDS = 10;
 
     public ClusterConfig {
         peers = peers.stream().sorted(Comparator.comparingInt(Peer::id)).toList();
+    }
+
+    /** Creates the configuration of a member or a broker node. */
+    public ClusterConfig(
+            List<Peer> peers,
+            @Nullable String key,
+            int electionTimeoutMillis,
+            long maxRaftLogBytes,
+            long copyBytesPerSecond,
+            int brokerTimeoutSeconds,
+            boolean brokerNode) {
+        this(
+                peers,
+                key,
+                electionTimeoutMillis,
+                maxRaftLogBytes,
+                copyBytesPerSecond,
+                brokerTimeoutSeconds,
+                brokerNode,
+                null);
     }
 
     /** Creates the configuration of a member with the default lease of broker nodes. */

@@ -42,7 +42,12 @@ final class ClusterReader {
         }
         if (section.has("meta")) {
             throw section.fault(
-                    "meta", "is for a node with 'roles: [broker]'; a member lists 'peers'");
+                    "meta",
+                    "is for a node with 'roles: [broker]' or 'roles: [journal]'; a member lists"
+                            + " 'peers'");
+        }
+        if (section.has("group")) {
+            throw section.fault("group", "is for a node with 'roles: [journal]'");
         }
         section.only(
                 "peers",
@@ -52,6 +57,49 @@ final class ClusterReader {
                 "electionTimeoutMillis",
                 "maxRaftLogBytes",
                 "copyBytesPerSecond");
+        return readRaftGroup(nodeId, carrier, listeners, null);
+    }
+
+    /** Returns the settings of a node that has only the role {@code journal}. */
+    ClusterConfig readJournalNode(int nodeId, Carrier carrier, Collection<ListenerConfig> listeners)
+            throws ConfigException {
+        section.only(
+                "group",
+                "peers",
+                "meta",
+                "preview",
+                "key",
+                "electionTimeoutMillis",
+                "maxRaftLogBytes",
+                "copyBytesPerSecond");
+        if (!section.has("group")) {
+            throw section.fault(
+                    "group",
+                    "is required on a journal node: give each group its own number, from 1");
+        }
+        var journal =
+                new ClusterConfig.Journal(
+                        section.integer("group", 1, 1, Integer.MAX_VALUE),
+                        members("a journal node"));
+        ClusterConfig config = readRaftGroup(nodeId, carrier, listeners, journal);
+        for (Peer peer : config.peers()) {
+            if (journal.meta().stream().anyMatch(member -> overlap(member, peer))) {
+                throw fault(
+                        "%s has the address of a member in 'meta': list the nodes of this journal"
+                                + " group here",
+                        format(peer));
+            }
+        }
+        return config;
+    }
+
+    private ClusterConfig readRaftGroup(
+            int nodeId,
+            Carrier carrier,
+            Collection<ListenerConfig> listeners,
+            ClusterConfig.@Nullable Journal journal)
+            throws ConfigException {
+        listKey = "peers";
         section.flag("preview", false); // Older configurations have it.
         if (carrier == Carrier.RATIS) {
             throw section.fault(
@@ -62,38 +110,44 @@ final class ClusterReader {
         List<Peer> peers = peers();
         checkDistinct(peers);
         checkListeners(self(peers, nodeId), listeners);
-        String key = section.optional("key");
-        checkHosts(peers, key != null);
+        checkHosts(peers);
         return new ClusterConfig(
                 peers,
-                key == null ? null : HomePath.of(section, "key", key),
+                key(),
                 section.integer("electionTimeoutMillis", 1_000, 300, 60_000),
                 section.number("maxRaftLogBytes", 1L << 30, 16L << 20, 1L << 40),
                 section.number("copyBytesPerSecond", 100L << 20, 1L << 20, 1L << 40),
                 section.integer(
                         "brokerTimeoutSeconds", ClusterConfig.BROKER_TIMEOUT_SECONDS, 2, 300),
-                false);
+                false,
+                journal);
     }
 
     /** Returns the settings of a node that has only the role {@code broker}. */
     ClusterConfig readBrokerNode() throws ConfigException {
+        List<Peer> members = members("a broker node, in place of 'peers'");
+        section.only("meta", "preview", "key");
+        section.flag("preview", false); // As on a member.
+        return ClusterConfig.ofBrokerNode(members, key());
+    }
+
+    private @Nullable String key() throws ConfigException {
+        String key = section.optional("key");
+        return key == null ? null : HomePath.of(section, "key", key);
+    }
+
+    private List<Peer> members(String node) throws ConfigException {
         listKey = "meta";
         List<Peer> members = new ArrayList<>();
         for (String text : section.list(listKey, List.of())) {
             members.add(peer(text));
         }
         if (members.isEmpty()) {
-            throw fault(
-                    "is required on a broker node, in place of 'peers': list the members as"
-                            + " id@host:port");
+            throw fault("is required on %s: list the members as id@host:port", node);
         }
-        section.only("meta", "preview", "key");
-        section.flag("preview", false); // As on a member.
         checkDistinct(members);
-        String key = section.optional("key");
-        checkHosts(members, key != null);
-        return ClusterConfig.ofBrokerNode(
-                members, key == null ? null : HomePath.of(section, "key", key));
+        checkHosts(members);
+        return members;
     }
 
     private List<Peer> peers() throws ConfigException {
@@ -143,8 +197,7 @@ final class ClusterReader {
                 if (earlier.id() == peer.id()) {
                     throw fault("the id %d is listed twice: give each node its own", peer.id());
                 }
-                if (isSameHost(earlier.host(), peer.host())
-                        && Math.abs(earlier.port() - peer.port()) <= 1) {
+                if (overlap(earlier, peer)) {
                     throw fault(
                             "the ports of %s and %s overlap, because a node also uses the next"
                                     + " port: choose ports that differ by at least 2",
@@ -152,6 +205,11 @@ final class ClusterReader {
                 }
             }
         }
+    }
+
+    private static boolean overlap(Peer first, Peer second) {
+        return isSameHost(first.host(), second.host())
+                && Math.abs(first.port() - second.port()) <= 1;
     }
 
     private Peer self(List<Peer> peers, int nodeId) throws ConfigException {
@@ -184,7 +242,7 @@ final class ClusterReader {
         }
     }
 
-    private void checkHosts(List<Peer> peers, boolean hasKey) throws ConfigException {
+    private void checkHosts(List<Peer> peers) throws ConfigException {
         List<Peer> local = peers.stream().filter(peer -> isLoopback(peer.host())).toList();
         List<Peer> remote = peers.stream().filter(peer -> !isLoopback(peer.host())).toList();
         if (remote.isEmpty()) {
@@ -196,7 +254,7 @@ final class ClusterReader {
                             + " can reach",
                     format(local.getFirst()), format(remote.getFirst()));
         }
-        if (!hasKey) {
+        if (section.optional("key") == null) {
             throw section.fault(
                     "key",
                     "is required, because "

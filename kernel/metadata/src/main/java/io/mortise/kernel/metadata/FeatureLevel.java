@@ -48,7 +48,10 @@ public enum FeatureLevel {
     /**
      * Broker nodes append in frames and write packs. Topics have a write path, and logs have stubs.
      */
-    PACKS(10, 5);
+    PACKS(10, 5),
+
+    /** The metadata has journal groups, and stubs may name their packs. */
+    JOURNAL_GROUPS(11, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -19,7 +19,11 @@ public record PackEpochs(long neededFrom, List<Period> periods) {
     private static final int MAX_PERIODS = 16;
 
     /** The packs from one epoch up to another (exclusive) are kept until a time. */
-    public record Period(long from, long to, long endMillis) {}
+    public record Period(long from, long to, long endMillis) {
+        public boolean contains(long epoch) {
+            return from <= epoch && epoch < to;
+        }
+    }
 
     public PackEpochs {
         periods = List.copyOf(periods);
@@ -42,8 +46,14 @@ public record PackEpochs(long neededFrom, List<Period> periods) {
         return new PackEpochs(neededFrom, kept);
     }
 
-    public boolean spares(long epoch, long nowMillis) {
-        return periods.stream()
-                .anyMatch(it -> it.from <= epoch && epoch < it.to && nowMillis < it.endMillis);
+    /** Returns the periods in force, including one for all earlier packs if the store is ahead. */
+    public static List<Period> spared(MetadataImage image, long nowMillis) {
+        List<Period> spared = new ArrayList<>(of(image).periods);
+        spared.removeIf(it -> it.endMillis <= nowMillis);
+        RemoteGrace grace = RemoteGrace.of(image);
+        if (grace.newerObject() != null) {
+            spared.add(new Period(0, grace.epoch(), Long.MAX_VALUE));
+        }
+        return spared;
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.kernel.partition.StubPartition;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
@@ -159,10 +160,10 @@ public final class BrokerTopic implements GenerationalTopic {
 
     @Override
     public TierSettings tierSettings() {
-        return settings.allowsPacks()
+        return settings.writePath() != WritePath.MEMBERS
                         && !internal()
                         && RetentionMode.inForce(this) == RetentionMode.LIMITS
-                ? TierSettings.PACKS
+                ? settings.tier().through(settings.writePath())
                 : settings.tier();
     }
 

@@ -118,7 +118,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
                         engines,
                         nodeId,
                         replicas,
-                        new TierRules(engines, metadata::featureLevel, this::usesPacks));
+                        new TierRules(engines, metadata, this::usesPacks));
         this.replicas = replicas;
         this.host = host;
         this.node = new LocalNode(nodeId);

@@ -6,6 +6,8 @@ package io.mortise.kernel.topic;
 import static io.mortise.kernel.topic.TopicConfigKey.REMOTE_STORAGE_ENABLE;
 
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
@@ -23,12 +25,12 @@ import java.util.function.Supplier;
  */
 final class TierRules {
     private final EngineCatalog engines;
-    private final Supplier<FeatureLevel> level;
+    private final Metadata metadata;
     private final Predicate<TopicId> usesPacks;
     private volatile Supplier<@Nullable String> obstacle = () -> "the broker has no object store";
 
-    TierRules(EngineCatalog engines, Supplier<FeatureLevel> level, Predicate<TopicId> usesPacks) {
-        this.level = level;
+    TierRules(EngineCatalog engines, Metadata metadata, Predicate<TopicId> usesPacks) {
+        this.metadata = metadata;
         this.usesPacks = usesPacks;
         this.engines = engines;
     }
@@ -40,20 +42,33 @@ final class TierRules {
     void checkCreation(TopicConfigs configs, String engine, boolean internal) {
         checkTiering(configs, engine, internal);
         checkWritePath(configs, engine);
+        checkJournal(configs);
+    }
+
+    private void checkJournal(TopicConfigs configs) {
+        if (asksForJournal(configs)
+                && JournalGroup.all(metadata.image()).stream().noneMatch(JournalGroup::isActive)) {
+            throw TopicConfigKey.WRITE_PATH.refused(
+                    "journal", "members or store, because the cluster has no journal group");
+        }
+    }
+
+    private static boolean asksForJournal(TopicConfigs configs) {
+        return "journal".equals(configs.own().get(TopicConfigKey.WRITE_PATH.key));
     }
 
     private void checkWritePath(TopicConfigs configs, String engine) {
         String path = configs.own().get(TopicConfigKey.WRITE_PATH.key);
-        if (path != null && !level.get().includes(FeatureLevel.PACKS)) {
+        if (path != null && !metadata.featureLevel().includes(FeatureLevel.PACKS)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "write.path needs feature level "
                             + FeatureLevel.PACKS.number()
                             + ". First upgrade and start all nodes");
         }
-        if ("store".equals(path) && !uploads(configs, engine)) {
+        if (path != null && !path.equals("members") && !uploads(configs, engine)) {
             throw TopicConfigKey.WRITE_PATH.refused(
-                    "store",
+                    path,
                     "members, unless the topic has remote.storage.enable=true,"
                             + " remote.log.copy.disable=false and an engine on disk");
         }
@@ -91,6 +106,9 @@ final class TierRules {
                             .formatted(topic.name()));
         }
         checkWritePath(after, engine);
+        if (!asksForJournal(before)) {
+            checkJournal(after);
+        }
         if (!topic.hasRemoteRecords()) {
             return;
         }

@@ -212,9 +212,10 @@ enum TopicConfigKey {
                     + " the local retention."),
     WRITE_PATH(
             "write.path",
-            List.of("members", "store"),
-            "Where broker nodes write new records. store: to the object store, which scales the"
-                    + " write rate and delays acknowledgements. It needs remote.storage.enable."),
+            List.of("members", "journal", "store"),
+            "Where broker nodes write new records. journal (journal groups) and store (the object"
+                    + " store) scale the write rate, and need remote.storage.enable. store delays"
+                    + " acknowledgements."),
     LOCAL_RETENTION_MS(
             "local.retention.ms",
             "-2",

@@ -3,12 +3,14 @@
 package io.mortise.kernel.topic;
 
 import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.Durability;
 import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -109,15 +111,16 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
                 localRetention(TopicConfigKey.LOCAL_RETENTION_MS, TopicConfigKey.RETENTION_MS),
                 localRetention(
                         TopicConfigKey.LOCAL_RETENTION_BYTES, TopicConfigKey.RETENTION_BYTES),
-                false);
+                WritePath.MEMBERS);
     }
 
-    /** Returns true if {@code write.path=store} is in force, and no other config rules it out. */
-    boolean allowsPacks() {
-        return inForce(TopicConfigKey.WRITE_PATH).equals("store")
-                && tierSettings().uploads()
-                && !inForce(TopicConfigKey.CLEANUP_POLICY).contains("compact")
-                && !inForce(TopicConfigKey.STORAGE_ENGINE).equals("memory");
+    /** Returns {@code write.path}, or {@code MEMBERS} if another config rules packs out. */
+    WritePath writePath() {
+        return tierSettings().uploads()
+                        && !inForce(TopicConfigKey.CLEANUP_POLICY).contains("compact")
+                        && !inForce(TopicConfigKey.STORAGE_ENGINE).equals("memory")
+                ? WritePath.valueOf(inForce(TopicConfigKey.WRITE_PATH).toUpperCase(Locale.ROOT))
+                : WritePath.MEMBERS;
     }
 
     /**

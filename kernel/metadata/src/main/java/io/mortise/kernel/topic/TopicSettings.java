@@ -3,6 +3,7 @@
 package io.mortise.kernel.topic;
 
 import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.Durability;
 
 /**
@@ -24,7 +25,7 @@ public record TopicSettings(
         Durability durability,
         String engine,
         TierSettings tier,
-        boolean allowsPacks) {
+        WritePath writePath) {
     static TopicSettings parse(TopicConfigs configs) {
         return new TopicSettings(
                 Long.parseLong(configs.inForce(TopicConfigKey.RETENTION_MS)),
@@ -35,6 +36,6 @@ public record TopicSettings(
                 TopicConfigKey.durability(configs.inForce(TopicConfigKey.DURABILITY)),
                 configs.inForce(TopicConfigKey.STORAGE_ENGINE),
                 configs.tierSettings(),
-                configs.allowsPacks());
+                configs.writePath());
     }
 }

@@ -253,9 +253,10 @@ public final class Claims {
         MonitoredStore.Attachment attachment = access.store().attachment();
         List<String> own = RemoteClaims.of(access.metadata().image()).keys();
         boolean neverClaimed = own.isEmpty();
-        List<String> lostPacks = packs.findMissing();
+        PackAudit.Findings audit = packs.run();
+        List<String> lostPacks = audit.missing();
         if (access.storedBytes() == 0
-                && !(packs.areNeeded() && lostPacks.isEmpty())
+                && !(audit.usesStore() && lostPacks.isEmpty())
                 && !StoreKeys.anyMatch(access.store(), StoreKeys.EPOCHS, own::contains)
                 && (hasObjects(StoreKeys.LOGS)
                         || (neverClaimed

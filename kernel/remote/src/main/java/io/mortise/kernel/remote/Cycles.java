@@ -122,6 +122,11 @@ final class Cycles {
         return request(new Cycle(Trigger.SYNC, this::claimOrVerify, lost));
     }
 
+    /** Requests the timer's next cycle now. */
+    CompletionStage<Long> early(@Nullable LostRecords lost) {
+        return request(new Cycle(Trigger.TIMER, this::claimOrVerify, lost));
+    }
+
     /**
      * Requests a cycle whose first step claims the store, while no upload or sweep is in progress.
      */

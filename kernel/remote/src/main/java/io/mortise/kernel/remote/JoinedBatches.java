@@ -4,6 +4,7 @@ package io.mortise.kernel.remote;
 
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.record.StoredPrefix;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Stored batches of one partition, laid out with room for the bodies of their stubs. {@link
@@ -48,7 +50,8 @@ final class JoinedBatches {
 
         String describeLoss() {
             return "the pack %s with the offsets %d to %d %s"
-                    .formatted(StoreKeys.ofPack(stub.pack()), baseOffset(), endOffset() - 1, loss);
+                    .formatted(
+                            StoreKeys.describe(stub.pack()), baseOffset(), endOffset() - 1, loss);
         }
 
         long baseOffset() {
@@ -97,11 +100,21 @@ final class JoinedBatches {
 
     /** Throws if a body is lost. */
     void requireAll() throws IOException {
-        if (!lost().isEmpty()) {
-            throw new IOException(
-                    lost().getFirst().describeLoss()
-                            + ". Restore that object, or give its records up with 'mortise remote"
-                            + " sync --skip-lost'");
+        requireAllExcept(_ -> false);
+    }
+
+    /** Throws if a body is lost whose pack does not pass a test. */
+    void requireAllExcept(Predicate<PackId> dispensable) throws IOException {
+        for (Slot slot : lost()) {
+            if (!dispensable.test(slot.stub.pack())) {
+                throw new IOException(
+                        slot.describeLoss()
+                                + (slot.stub.pack().isInStore()
+                                        ? ". Restore that object"
+                                        : ". Start a node of that group that has it")
+                                + ", or give its records up with 'mortise remote sync"
+                                + " --skip-lost'");
+            }
         }
     }
 

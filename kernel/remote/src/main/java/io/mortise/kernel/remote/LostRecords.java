@@ -3,14 +3,16 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.record.PackId;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
-/** The records that one {@code remote sync --skip-lost} gives up. Thread-safe. */
+/** The records that one cycle gives up at the request of an operator. Thread-safe. */
 public final class LostRecords {
     private static final Logger LOG = LoggerFactory.getLogger(LostRecords.class);
     private static final int MAX_LISTED = 1_000;
@@ -19,7 +21,22 @@ public final class LostRecords {
     record Range(long from, long to) {}
 
     private final List<String> listed = new ArrayList<>();
+    private final IntPredicate places;
     private long records;
+
+    /** Gives up the lost packs of every place. */
+    public LostRecords() {
+        this(_ -> true);
+    }
+
+    /** Gives up the lost packs of the {@linkplain PackId#place places} that pass a test. */
+    public LostRecords(IntPredicate places) {
+        this.places = places;
+    }
+
+    boolean covers(PackId pack) {
+        return places.test(pack.place());
+    }
 
     /** Notes ascending ranges whose loss is committed. */
     synchronized void add(TieredLog log, List<Range> ranges) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides which packs new stubs may name: those in this node's store, from an epoch on.
- * Thread-safe.
+ * Decides which packs new stubs may name: those in this node's store or in an active journal group,
+ * from an epoch on. Thread-safe.
  */
 public final class PackAdmission {
     /** Shows that a broker node writes to the store of one run of this node's plugin. */
@@ -36,6 +36,8 @@ public final class PackAdmission {
     /** Set whenever a pack may have been added to the store. */
     final AtomicBoolean packsMayRemain = new AtomicBoolean();
 
+    private volatile GroupPacks.@Nullable Registry groups;
+
     /** The number of admitted frames that are not sequenced yet, by epoch. Guarded by this. */
     private final TreeMap<Long, Integer> pending = new TreeMap<>();
 
@@ -47,6 +49,16 @@ public final class PackAdmission {
         this.access = environment.access();
         this.claims = claims;
         this.floor = access.newestEpoch();
+    }
+
+    public void useGroups(GroupPacks.Registry registry) {
+        groups = registry;
+    }
+
+    /** See {@link GroupPacks.Registry#mayHavePacksBelow}. */
+    boolean mayGroupsHavePacksBelow(long epoch) {
+        GroupPacks.Registry registry = groups;
+        return registry != null && registry.mayHavePacksBelow(epoch);
     }
 
     /**
@@ -85,13 +97,19 @@ public final class PackAdmission {
      * @throws RefusedException with {@code FENCED_EPOCH} if the pack must be put again, and
      *     otherwise if a new proof is needed
      */
-    public synchronized Registration admit(@Nullable Proof proof, long epoch) {
+    public synchronized Registration admit(@Nullable Proof proof, PackId pack) {
         packsMayRemain.set(true);
-        if (proof == null
-                || !proof.attachment.equals(access.store().attachment())
-                || claims.fencing() != null) {
+        if (claims.fencing() != null
+                || (pack.isInStore()
+                        && (proof == null
+                                || !proof.attachment.equals(access.store().attachment())))) {
             throw unavailable("the active node must confirm the store again");
         }
+        GroupPacks.Registry registry = groups;
+        if (!pack.isInStore() && (registry == null || !registry.admits(pack.place()))) {
+            throw new RefusedException(Reason.FENCED_EPOCH, "the pack's group takes no writes");
+        }
+        long epoch = pack.epoch();
         if (epoch < floor) {
             throw new RefusedException(Reason.FENCED_EPOCH, "the pack's epoch has ended");
         }

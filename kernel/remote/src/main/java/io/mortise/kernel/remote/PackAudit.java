@@ -3,17 +3,22 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.record.PackId;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Compares the packs in the store with the stubs that have not been uploaded. The methods block.
+ * Compares the packs in the store and in journal groups with the stubs that have not been uploaded.
+ * The methods block.
  */
 record PackAudit(TierEnvironment environment) {
 
@@ -30,8 +35,18 @@ record PackAudit(TierEnvironment environment) {
         return !logs().isEmpty();
     }
 
-    /** Describes the first records whose pack is missing, and of which there is no copy. */
-    List<String> findMissing() throws IOException {
+    /**
+     * The result of an audit.
+     *
+     * @param missing describes the first records whose pack is missing, and of which there is no
+     *     copy
+     * @param usesStore true if a stub names a pack in the store, and not only packs of groups
+     */
+    record Findings(List<String> missing, boolean usesStore) {}
+
+    private record Ledger(int group, long epoch) {}
+
+    Findings run() throws IOException {
         // The ends come first, because each stub follows its pack.
         Map<TieredLog, Long> ends = new LinkedHashMap<>();
         logs().forEach(it -> ends.put(it, it.info().stubEnd()));
@@ -39,22 +54,43 @@ record PackAudit(TierEnvironment environment) {
         if (!ends.isEmpty()) {
             environment.access().store().list(StoreKeys.PACKS, packs::add);
         }
+        Map<Ledger, Long> ledgerEnds = new HashMap<>();
+        var usesStore = new AtomicBoolean();
         List<String> missing = new ArrayList<>();
         for (var log : ends.entrySet()) {
             List<TieredLog.StoredStub> stubs = new ArrayList<>();
-            log.getKey()
-                    .forEachStub(
-                            log.getValue(),
-                            it -> {
-                                if (!packs.contains(StoreKeys.ofPack(it.stub().pack()))) {
-                                    stubs.add(it);
-                                }
-                            });
+            try {
+                log.getKey()
+                        .forEachStub(
+                                log.getValue(),
+                                it -> {
+                                    PackId pack = it.stub().pack();
+                                    usesStore.compareAndSet(false, pack.isInStore());
+                                    if (pack.isInStore()
+                                            ? !packs.contains(StoreKeys.ofPack(pack))
+                                            : pack.token()
+                                                    >= ledgerEnds.computeIfAbsent(
+                                                            new Ledger(pack.place(), pack.epoch()),
+                                                            this::endOf)) {
+                                        stubs.add(it);
+                                    }
+                                });
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
             if (!stubs.isEmpty()) {
                 describe(log.getKey(), stubs, missing);
             }
         }
-        return missing;
+        return new Findings(missing, usesStore.get());
+    }
+
+    private long endOf(Ledger ledger) {
+        try {
+            return environment.access().groups().endOf(ledger.group, ledger.epoch);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void describe(TieredLog log, List<TieredLog.StoredStub> stubs, List<String> missing)
@@ -63,10 +99,11 @@ record PackAudit(TierEnvironment environment) {
         for (TieredLog.StoredStub it : stubs) {
             if (missing.size() < MAX_LISTED && copies.find(it.stub(), it.from()) == null) {
                 missing.add(
-                        "%s: the store lacks the pack %s with the offsets %d to %d"
+                        "%s: the %s lacks the pack %s with the offsets %d to %d"
                                 .formatted(
                                         log,
-                                        StoreKeys.ofPack(it.stub().pack()),
+                                        it.stub().pack().isInStore() ? "store" : "group",
+                                        StoreKeys.describe(it.stub().pack()),
                                         it.from(),
                                         it.to() - 1));
             }

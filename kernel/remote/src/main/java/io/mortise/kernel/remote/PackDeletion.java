@@ -5,7 +5,6 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.PackEpochs;
-import io.mortise.kernel.metadata.RemoteGrace;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.core.DamagedRange;
@@ -24,8 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Deletes the packs of ended epochs once no log reads from them. A cycle notes the end of each
  * log's last stub as its mark. Every stub of such a pack is below a mark, so the packs can go when
- * all committed local starts have reached the marks. One cycle at a time takes the steps. The
- * queries are thread-safe.
+ * all committed local starts have reached the marks. Journal groups follow the committed bound. One
+ * cycle at a time takes the steps. The queries are thread-safe.
  */
 final class PackDeletion {
     private final TierEnvironment environment;
@@ -49,6 +48,7 @@ final class PackDeletion {
     /** Returns true if a cycle has packs to delete, or records to move. */
     boolean isDue() {
         return admission.packsMayRemain.get()
+                || admission.mayGroupsHavePacksBelow(Long.MAX_VALUE)
                 || environment.logs().tieredLogs().stream()
                         .anyMatch(it -> it.rewriteEnd() > it.info().remoteRoot().localStart());
     }
@@ -101,22 +101,25 @@ final class PackDeletion {
         String blocker = bound == 0 ? unmarked : findUnreached(claim.image());
         long end = blocker == null ? bound : 0;
         PackEpochs epochs = PackEpochs.of(access.metadata().image());
-        RemoteGrace grace = RemoteGrace.of(access.metadata().image());
-        long now = environment.clock().wallMillis();
+        List<PackEpochs.Period> spared =
+                PackEpochs.spared(access.metadata().image(), environment.clock().wallMillis());
         var remaining = new AtomicBoolean();
-        var advances = new AtomicBoolean();
+        var advances =
+                new AtomicBoolean(
+                        end > epochs.neededFrom() && admission.mayGroupsHavePacksBelow(end));
         admission.packsMayRemain.set(false);
         sweep.deletePacks(
                 epoch -> {
                     remaining.compareAndSet(false, epoch >= end);
                     advances.compareAndSet(false, epoch >= epochs.neededFrom() && epoch < end);
-                    return epoch < end
-                            && !epochs.spares(epoch, now)
-                            && (grace.newerObject() == null || epoch >= grace.epoch());
+                    return epoch < end && spared.stream().noneMatch(it -> it.contains(epoch));
                 });
         admission.packsMayRemain.compareAndSet(false, remaining.get());
         obstacleNanos = obstacle == null ? environment.clock().nanoTime() : obstacleNanos;
-        obstacle = remaining.get() ? blocker : null;
+        obstacle =
+                remaining.get() || admission.mayGroupsHavePacksBelow(Long.MAX_VALUE)
+                        ? blocker
+                        : null;
         bound = blocker == null ? 0 : bound;
         return advances.get()
                 ? access.metadata()
@@ -145,6 +148,10 @@ final class PackDeletion {
             }
         }
         return null;
+    }
+
+    @Nullable String obstacle() {
+        return obstacle;
     }
 
     /** Returns what has kept packs for more than two cycles, or null. */

@@ -5,7 +5,6 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.JoinedBatches.Slot;
-import io.mortise.spi.objects.ObjectStore;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -29,15 +28,22 @@ final class PackReader {
 
     private static final Comparator<Slot> BY_PLACE =
             Comparator.<Slot>comparingLong(it -> it.stub.pack().token())
+                    .thenComparingLong(it -> it.stub.pack().epoch())
+                    .thenComparingInt(it -> it.stub.pack().place())
                     .thenComparingInt(it -> it.stub.position());
 
-    private final ObjectStore store;
+    /** See {@link GroupPacks#read}. */
+    interface Source {
+        byte[] read(PackId pack, int position, int length) throws IOException;
+    }
+
+    private final Source source;
     private final PackCache cache;
     private final Tasks tasks;
     private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
 
-    PackReader(ObjectStore store, PackCache cache, Tasks tasks) {
-        this.store = store;
+    PackReader(Source source, PackCache cache, Tasks tasks) {
+        this.source = source;
         this.cache = cache;
         this.tasks = tasks;
     }
@@ -46,7 +52,7 @@ final class PackReader {
      * Fills in every body that exists and is intact.
      *
      * @param recent true to read and cache whole packs
-     * @throws IOException if the store does not tell whether it has one of them
+     * @throws IOException if the store or a group does not tell whether it has one of them
      */
     void fill(List<JoinedBatches> runs, boolean recent) throws IOException {
         List<List<Slot>> ranges = new ArrayList<>();
@@ -105,7 +111,7 @@ final class PackReader {
     private byte[] read(PackId pack, int position, int length) throws IOException {
         requests.acquireUninterruptibly();
         try {
-            return store.read(StoreKeys.ofPack(pack), position, length);
+            return source.read(pack, position, length);
         } finally {
             requests.release();
         }

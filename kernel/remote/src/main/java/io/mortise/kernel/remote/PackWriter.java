@@ -89,7 +89,7 @@ public final class PackWriter {
         if (pack == null || !Objects.equals(attachment, access.store().attachment())) {
             throw new IOException("the store's plugin has been restarted");
         }
-        access.packCache.put(pack, content);
+        access.cache(pack, content);
         return pack;
     }
 
@@ -148,7 +148,7 @@ public final class PackWriter {
         access.tasks.forEach(
                 IntStream.range(0, revisions.length).boxed().toList(),
                 Rewrite.PARALLEL,
-                i -> revisions[i] = rewrites.get(i).upload(access, joined.get(i), false));
+                i -> revisions[i] = rewrites.get(i).upload(access, joined.get(i), null));
         return List.of(revisions);
     }
 }

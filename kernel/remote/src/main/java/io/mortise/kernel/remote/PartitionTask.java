@@ -394,7 +394,7 @@ final class PartitionTask {
                         range.from(),
                         range.to(),
                         Unpooled.wrappedBuffer(range.batches()));
-        return rewrites.submit(rewrite, lost != null)
+        return rewrites.submit(rewrite, lost)
                 .thenCompose(
                         result ->
                                 environment

@@ -10,6 +10,7 @@ import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.core.RemoteLogs;
 import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
@@ -54,6 +55,7 @@ public final class RemoteAccess implements RemoteLogs {
     private final Supplier<String> absence;
     private final Semaphore largeReads = new Semaphore(LARGE_READ_BYTES, true);
     private volatile @Nullable Tier tier;
+    private volatile @Nullable GroupPacks groups;
     private volatile @Nullable ReadFault readFault;
 
     /**
@@ -73,7 +75,7 @@ public final class RemoteAccess implements RemoteLogs {
         this.store = new MonitoredStore(clock, metrics, absence);
         this.tasks = new Tasks(scheduler);
         this.packCache = new PackCache(clock);
-        this.packs = new PackReader(store, packCache, tasks);
+        this.packs = new PackReader(this::readPack, packCache, tasks);
     }
 
     public MonitoredStore store() {
@@ -82,6 +84,30 @@ public final class RemoteAccess implements RemoteLogs {
 
     Metadata metadata() {
         return metadata;
+    }
+
+    public void useGroups(GroupPacks reader) {
+        groups = reader;
+    }
+
+    GroupPacks groups() throws IOException {
+        GroupPacks now = groups;
+        if (now == null) {
+            throw new IOException(
+                    "the records are in a journal group, which only a cluster can read");
+        }
+        return now;
+    }
+
+    private byte[] readPack(PackId pack, int position, int length) throws IOException {
+        return pack.isInStore()
+                ? store.read(StoreKeys.ofPack(pack), position, length)
+                : groups().read(pack, position, length);
+    }
+
+    /** Keeps a pack that this node has put, for its readers. */
+    public void cache(PackId pack, byte[] content) {
+        packCache.put(pack, content);
     }
 
     /** Uses a tier until the result is closed. */
@@ -116,7 +142,12 @@ public final class RemoteAccess implements RemoteLogs {
 
     /** Returns the epoch of the newest committed claim, or 0. */
     long newestEpoch() {
-        return Claims.epochOf(RemoteClaims.of(metadata.image()).keys());
+        return newestEpoch(metadata.image());
+    }
+
+    /** Returns the epoch of an image's newest claim, or 0. */
+    public static long newestEpoch(MetadataImage image) {
+        return Claims.epochOf(RemoteClaims.of(image).keys());
     }
 
     ObjectInspector inspector() throws IOException {

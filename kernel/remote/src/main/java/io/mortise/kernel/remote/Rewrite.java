@@ -7,6 +7,8 @@ import io.mortise.spi.tiered.Manifest;
 import io.mortise.spi.tiered.RemoteLog;
 import io.netty.buffer.ByteBuf;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -45,16 +47,14 @@ public record Rewrite(
         return joined;
     }
 
-    /** Writes the objects. Blocks. */
-    RemoteLog.Revision upload(RemoteAccess access, JoinedBatches joined, boolean skipsLost)
+    /** Writes the objects. With {@code lost}, it omits the bodies that may be given up. Blocks. */
+    RemoteLog.Revision upload(RemoteAccess access, JoinedBatches joined, @Nullable LostRecords lost)
             throws IOException {
         String folder = StoreKeys.ofPartition(partition.topic(), partition.index());
         if (!joined.lost().isEmpty()) {
             joined.recover(new UploadedBodies(access, folder));
         }
-        if (!skipsLost) {
-            joined.requireAll();
-        }
+        joined.requireAllExcept(pack -> lost != null && lost.covers(pack));
         return access.tier()
                 .log(folder, manifest, start, version)
                 .replace(from, to, joined.skippingLost(), epoch);

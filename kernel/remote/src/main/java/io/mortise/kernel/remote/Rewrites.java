@@ -48,7 +48,10 @@ public final class Rewrites {
     record Result(RemoteLog.Revision revision, List<LostRecords.Range> lost) {}
 
     private record Job(
-            Rewrite rewrite, int bytes, boolean skipsLost, CompletableFuture<Result> result) {}
+            Rewrite rewrite,
+            int bytes,
+            @Nullable LostRecords lost,
+            CompletableFuture<Result> result) {}
 
     private static final class Node {
         /** Null for this node. */
@@ -100,14 +103,14 @@ public final class Rewrites {
         nodes.remove(node);
     }
 
-    synchronized CompletionStage<Result> submit(Rewrite rewrite, boolean skipsLost) {
+    synchronized CompletionStage<Result> submit(Rewrite rewrite, @Nullable LostRecords lost) {
         var job =
                 new Job(
                         rewrite,
                         StoredPrefix.wholeBytesOf(rewrite.batches()),
-                        skipsLost,
+                        lost,
                         new CompletableFuture<>());
-        (skipsLost ? forSelf : forAnyNode).add(job);
+        (lost != null ? forSelf : forAnyNode).add(job);
         if (!gathering) {
             gathering = true;
             scheduler.schedule(this::dispatch, GATHER_NANOS);
@@ -202,7 +205,7 @@ public final class Rewrites {
         try {
             job.result.complete(
                     new Result(
-                            job.rewrite.upload(access, joined, job.skipsLost),
+                            job.rewrite.upload(access, joined, job.lost),
                             joined.lost().stream()
                                     .map(
                                             it ->

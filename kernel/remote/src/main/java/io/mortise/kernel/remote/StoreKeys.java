@@ -66,6 +66,13 @@ public final class StoreKeys {
         return PACKS + pack.epoch() + "-" + HexFormat.of().toHexDigits(pack.token());
     }
 
+    /** Names a pack in any place, for operators. */
+    static String describe(PackId pack) {
+        return pack.isInStore()
+                ? ofPack(pack)
+                : "%d-%d of journal group %d".formatted(pack.epoch(), pack.token(), pack.place());
+    }
+
     static long epoch(String key) {
         Matcher parts = (key.startsWith(BACKUPS) ? BACKUP : LOG_OR_CLAIM).matcher(key);
         return parts.matches() ? Long.parseLong(parts.group(1)) : FOREIGN;

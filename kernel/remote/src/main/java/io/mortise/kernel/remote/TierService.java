@@ -143,6 +143,17 @@ public final class TierService implements AutoCloseable {
                 : cycles.sync(lost);
     }
 
+    /** Runs a cycle as the timer would, after any that is in progress. It ends no grace period. */
+    public CompletionStage<?> cycleNow(@Nullable LostRecords lost) {
+        requireReady();
+        return cycles.early(lost);
+    }
+
+    /** Returns what has kept the last cycle from deleting packs, or null. */
+    public @Nullable String packObstacle() {
+        return packs.obstacle();
+    }
+
     public PackAdmission packAdmission() {
         return admission;
     }
@@ -168,7 +179,7 @@ public final class TierService implements AutoCloseable {
     public StoreAudit.Findings check() {
         try (Registration _ = cycles.keepObjects()) {
             return new StoreAudit(access, access.metadata().image())
-                    .check(new PackAudit(environment).findMissing());
+                    .check(new PackAudit(environment).run().missing());
         } catch (IOException e) {
             throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
         }

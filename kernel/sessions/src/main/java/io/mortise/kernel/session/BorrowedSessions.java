@@ -45,6 +45,7 @@ import io.mortise.spi.plugin.Metrics;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -95,7 +96,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private final AtomicInteger ticks = new AtomicInteger();
     private final Registration ticking;
     private volatile @Nullable NodeStream stream;
-    private volatile Map.@Nullable Entry<NodeStream, MessageLane> lane;
+    private volatile Map.@Nullable Entry<NodeStream, List<MessageLane>> lanes;
     private volatile long term;
     private volatile boolean activeHeapIsFull;
 
@@ -123,14 +124,14 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         throttle.tidy();
     }
 
-    /** Lets the sessions on a stream append through a lane. */
-    public void use(NodeStream on, MessageLane opened) {
-        lane = Map.entry(on, opened);
+    /** Lets the sessions on a stream append through lanes, of which the slowest comes first. */
+    public void use(NodeStream on, List<MessageLane> opened) {
+        lanes = Map.entry(on, opened);
     }
 
-    @Nullable MessageLane laneOf(NodeStream on) {
-        Map.Entry<NodeStream, MessageLane> current = lane;
-        return current != null && current.getKey().equals(on) ? current.getValue() : null;
+    List<MessageLane> lanesOf(NodeStream on) {
+        Map.Entry<NodeStream, List<MessageLane>> current = lanes;
+        return current != null && current.getKey().equals(on) ? current.getValue() : List.of();
     }
 
     /** Returns the number of sessions that have not been returned. */

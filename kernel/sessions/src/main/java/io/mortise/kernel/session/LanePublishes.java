@@ -56,8 +56,8 @@ final class LanePublishes {
     }
 
     /**
-     * Returns true if a message for a packed topic is unanswered. Those for other topics then
-     * follow it in the lane.
+     * Returns true if a message for one of the lane's own topics is unanswered. Those for other
+     * topics then follow it in the lane.
      */
     boolean hasPacked() {
         return packed > 0;

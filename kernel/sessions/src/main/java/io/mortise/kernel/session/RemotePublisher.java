@@ -147,12 +147,9 @@ final class RemotePublisher implements SessionPublisher {
         DeliveryServices services = context.delivery.services();
         PartitionKey partition =
                 Publisher.expectedPartition(services.topics(), tenant, message.address());
-        MessageLane lane = authorized || identifier != 0 ? null : requests.lane();
+        MessageLane lane = authorized || identifier != 0 ? null : chooseLane(partition);
         boolean packed = lane != null && partition != null && lane.packs(partition.topic());
-        boolean takesLane =
-                inLane == null
-                        ? packed
-                        : inLane.lane.equals(lane) && (packed || inLane.hasPacked());
+        boolean takesLane = lane != null && (inLane == null || inLane.lane.equals(lane));
         LaneMessage plain =
                 takesLane ? LaneMessage.of(services, context.turn, flow, message) : null;
         Runnable again = () -> route(authorized, identifier, message, callback);
@@ -176,6 +173,17 @@ final class RemotePublisher implements SessionPublisher {
         } else {
             transmit(authorized, identifier, message, partition, callback);
         }
+    }
+
+    /** Returns the topic's lane, unless the message can follow earlier ones in a slower lane. */
+    private @Nullable MessageLane chooseLane(@Nullable PartitionKey partition) {
+        for (MessageLane lane : requests.lanes()) {
+            if ((partition != null && lane.packs(partition.topic()))
+                    || (inLane != null && inLane.lane.equals(lane) && inLane.hasPacked())) {
+                return lane;
+            }
+        }
+        return null;
     }
 
     /**

@@ -96,10 +96,13 @@ final class SessionRequests {
     }
 
     /**
-     * Returns the lane of the stream on which the active node has accepted the session, or null.
+     * Returns the lanes of the stream on which the active node has accepted the session, slowest
+     * first.
      */
-    @Nullable MessageLane lane() {
-        return stream == null || stream.isClosed() || failure != null ? null : node.laneOf(stream);
+    List<MessageLane> lanes() {
+        return stream == null || stream.isClosed() || failure != null
+                ? List.of()
+                : node.lanesOf(stream);
     }
 
     /** Returns a number that changes whenever requests are repeated. */

@@ -21,8 +21,14 @@ public enum FrameKind {
     /** Asks a node for a part of a plugin's jar, or to fetch and check one. */
     BUNDLE(5, 2 << 20),
 
-    /** Registers a broker node. After a positive response, the connection is that node's stream. */
-    STREAM(6, FrameKind.SMALL_BYTES);
+    /**
+     * Registers a broker node, or greets a journal node. After a positive response, the connection
+     * is a stream.
+     */
+    STREAM(6, FrameKind.SMALL_BYTES),
+
+    /** Reports a journal group to the active node, which responds with its orders. */
+    JOURNAL(7, FrameKind.SMALL_BYTES);
 
     static final int SMALL_BYTES = 256 * 1024;
 

@@ -109,8 +109,8 @@ public final class PeerLink implements AutoCloseable {
     private final Map<FrameKind, Function<byte[], CompletionStage<byte[]>>> handlers =
             new ConcurrentHashMap<>();
 
-    private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
-        this.tls = key == null ? null : key.newContext();
+    private PeerLink(@Nullable SSLContext tls, Responder responder, Duration idleTimeout) {
+        this.tls = tls;
         this.responder = responder;
         this.idleTimeout = idleTimeout;
         this.loop = new DedicatedLoop("peer-link");
@@ -133,7 +133,7 @@ public final class PeerLink implements AutoCloseable {
             @Nullable ClusterKey key,
             Responder responder,
             Duration idleTimeout) {
-        var link = new PeerLink(key, responder, idleTimeout);
+        var link = new PeerLink(newContext(key), responder, idleTimeout);
         try {
             link.bind(host, port);
             return link;
@@ -145,7 +145,16 @@ public final class PeerLink implements AutoCloseable {
 
     /** Returns a link without a port, which only sends requests. */
     public static PeerLink outbound(@Nullable ClusterKey key) {
-        return new PeerLink(key, (_, request) -> request, IDLE_TIMEOUT);
+        return new PeerLink(newContext(key), (_, request) -> request, IDLE_TIMEOUT);
+    }
+
+    /** Returns another link without a port, which has the same key and its own event loop. */
+    public PeerLink newOutbound() {
+        return new PeerLink(tls, (_, request) -> request, IDLE_TIMEOUT);
+    }
+
+    private static @Nullable SSLContext newContext(@Nullable ClusterKey key) {
+        return key == null ? null : key.newContext();
     }
 
     private void bind(String host, int port) {
@@ -269,7 +278,10 @@ public final class PeerLink implements AutoCloseable {
         administration = handler;
     }
 
-    /** Sets the handler of the requests for copies or for bundles. It must not block. */
+    /**
+     * Sets the handler of the requests for copies, for bundles or of journal groups. It must not
+     * block.
+     */
     public void serve(FrameKind kind, Function<byte[], CompletionStage<byte[]>> handler) {
         handlers.put(kind, handler);
     }

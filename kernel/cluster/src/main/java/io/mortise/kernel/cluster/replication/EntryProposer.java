@@ -203,7 +203,7 @@ public final class EntryProposer implements Runnable {
 
     /** Lets messages accumulate until the last entry is applied, or longer if they stream in. */
     private void awaitNextEntry() {
-        boolean streaming = delay.shouldPause(bodyMessages);
+        boolean streaming = options.delaysStreams() && delay.shouldPause(bodyMessages);
         if (bodyBytes >= options.entryBytes() / 4) {
             return;
         }

@@ -22,7 +22,7 @@ public interface MessageLane {
                     Reason.NOT_LEADER,
                     "the connection between the nodes has closed before the append");
 
-    /** Returns true if broker nodes write a topic's records to packs. */
+    /** Returns true if this lane is the one for the packs of a topic. */
     boolean packs(TopicId topic);
 
     /** Returns true if the lane has room. Otherwise it runs a task once it may have some. */

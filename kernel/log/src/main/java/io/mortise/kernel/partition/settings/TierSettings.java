@@ -13,28 +13,44 @@ import io.mortise.spi.broker.Topic;
  *     the store
  * @param localRetentionMillis the maximum age of local records, or -1 for no limit
  * @param localRetentionBytes the maximum local size of a partition, or -1 for no limit
- * @param packs true if broker nodes write to the store, and uploaded records leave the disks at
- *     once
+ * @param writePath unless it is {@code MEMBERS}, uploaded records leave the disks at once
  */
 public record TierSettings(
         boolean uploads,
         boolean discards,
         long localRetentionMillis,
         long localRetentionBytes,
-        boolean packs) {
+        WritePath writePath) {
     /** The settings of a topic that is not tiered. */
-    public static final TierSettings OFF = new TierSettings(false, false, -1, -1, false);
+    public static final TierSettings OFF =
+            new TierSettings(false, false, -1, -1, WritePath.MEMBERS);
 
-    /** The settings of a topic on which {@code write.path=store} has an effect. */
-    public static final TierSettings PACKS = new TierSettings(true, false, -1, -1, true);
+    private static final TierSettings STORE =
+            new TierSettings(true, false, -1, -1, WritePath.STORE);
+    private static final TierSettings JOURNAL =
+            new TierSettings(true, false, -1, -1, WritePath.JOURNAL);
 
     /**
      * The settings of a log whose topic has ended the uploads before its last stub was uploaded.
      */
-    static final TierSettings REMAINING_STUBS = new TierSettings(true, false, -1, -1, false);
+    static final TierSettings REMAINING_STUBS =
+            new TierSettings(true, false, -1, -1, WritePath.MEMBERS);
 
-    /** Returns true if broker nodes write a topic's records to the object store. */
+    /** Returns the settings of this topic if its records take a path. */
+    public TierSettings through(WritePath path) {
+        return switch (path) {
+            case MEMBERS -> this;
+            case STORE -> STORE;
+            case JOURNAL -> JOURNAL;
+        };
+    }
+
+    public boolean packs() {
+        return writePath != WritePath.MEMBERS;
+    }
+
+    /** Returns true if broker nodes write a topic's records to packs. */
     public static boolean isPacked(Topic topic) {
-        return topic instanceof GenerationalTopic it && it.tierSettings().packs();
+        return WritePath.of(topic) != WritePath.MEMBERS;
     }
 }

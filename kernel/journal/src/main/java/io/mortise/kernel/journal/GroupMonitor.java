@@ -1,0 +1,168 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.journal;
+
+import io.mortise.kernel.cluster.JournalGroups;
+import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.kernel.remote.GroupPacks;
+import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The last reports of the journal groups on the active node, and their alarms. Thread-safe. */
+final class GroupMonitor implements GroupPacks.Registry {
+    static final List<String> STATES = List.of("ready", "full", "unavailable", "draining");
+
+    private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long ALARM_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Timed<T>(T value, long nanos) {}
+
+    private final KnownGroups groups;
+    private final Clock clock;
+    private final long startNanos;
+    private final Map<Integer, Timed<GroupReport.Leader>> reports = new ConcurrentHashMap<>();
+    private final Map<Integer, Timed<String>> refusals = new ConcurrentHashMap<>();
+    private volatile long readyNanos;
+
+    GroupMonitor(KnownGroups groups, Clock clock) {
+        this.groups = groups;
+        this.clock = clock;
+        this.startNanos = clock.nanoTime();
+        this.readyNanos = startNanos;
+    }
+
+    /** Notes the report of a registered group, unless it comes from a deposed leader. */
+    void reported(int group, GroupReport.Leader leader) {
+        reports.merge(
+                group,
+                new Timed<>(leader, clock.nanoTime()),
+                (old, next) -> isRecent(old) && old.value.term() > leader.term() ? old : next);
+        if (leader.takesPacks() && groups.isActive(group)) {
+            readyNanos = clock.nanoTime();
+        }
+    }
+
+    void refused(int group, String why) {
+        if (groups.find(group) != null) {
+            refusals.put(group, new Timed<>(why, clock.nanoTime()));
+        }
+    }
+
+    private boolean isRecent(Timed<?> entry) {
+        return clock.nanoTime() - entry.nanos < STALE_NANOS;
+    }
+
+    private <T> @Nullable T recent(Map<Integer, Timed<T>> entries, int group) {
+        Timed<T> entry = entries.get(group);
+        return entry != null && isRecent(entry) ? entry.value : null;
+    }
+
+    private long silentNanos(int group) {
+        Timed<?> last = reports.get(group);
+        return clock.nanoTime() - (last == null ? startNanos : last.nanos);
+    }
+
+    /** Returns true if a group's leader has reported recently, or has not had the time to. */
+    boolean mayHaveLeader(int group) {
+        return silentNanos(group) < STALE_NANOS;
+    }
+
+    /**
+     * A copy of the members gets no reports, so it acknowledges nothing that a group may delete.
+     */
+    @Override
+    public boolean admits(int group) {
+        return groups.isActive(group) && reports.containsKey(group);
+    }
+
+    @Override
+    public boolean mayHavePacksBelow(long epoch) {
+        return groups.present().stream()
+                .anyMatch(
+                        group -> {
+                            GroupReport.Leader leader = recent(reports, group.id());
+                            return !group.isActive()
+                                    || leader == null
+                                    || leader.oldestEpoch() < epoch;
+                        });
+    }
+
+    String state(JournalGroup group) {
+        GroupReport.Leader leader = recent(reports, group.id());
+        if (!group.isActive()) {
+            return "draining";
+        }
+        if (leader != null && leader.full() != null) {
+            return "full";
+        }
+        return leader != null && leader.takesPacks() ? "ready" : "unavailable";
+    }
+
+    /**
+     * Describes a group.
+     *
+     * @param drainProblem why drains do not proceed, or null
+     */
+    JournalGroups.Status describe(JournalGroup group, @Nullable String drainProblem) {
+        GroupReport.Leader leader = recent(reports, group.id());
+        String reason =
+                !group.isActive() && drainProblem != null
+                        ? drainProblem
+                        : leader == null ? silence(group) : leader.full();
+        return leader == null
+                ? new JournalGroups.Status(
+                        group.id(),
+                        state(group),
+                        null,
+                        null,
+                        null,
+                        reason,
+                        JournalGroups.nodes(group, null))
+                : new JournalGroups.Status(
+                        group.id(),
+                        state(group),
+                        leader.nodeId(),
+                        leader.bytes(),
+                        leader.writtenBytes(),
+                        reason,
+                        JournalGroups.nodes(group, leader.inSync()));
+    }
+
+    private String silence(JournalGroup group) {
+        return Objects.requireNonNullElse(
+                recent(refusals, group.id()),
+                "it has no leader, or its cluster.meta does not lead to the active node");
+    }
+
+    Stream<String> unavailableAlarms() {
+        return groups.present().stream()
+                .filter(it -> silentNanos(it.id()) > ALARM_NANOS)
+                .map(
+                        it ->
+                                "journal group %d is unavailable, so it takes no writes, and readers may wait for its records: %s"
+                                        .formatted(it.id(), silence(it)));
+    }
+
+    Stream<String> fullAlarms() {
+        return groups.present().stream()
+                .filter(it -> state(it).equals("full"))
+                .map(
+                        it ->
+                                "journal group %d is full, so it takes no writes. 'mortise remote status' shows whether uploads are behind"
+                                        .formatted(it.id()));
+    }
+
+    /** Returns true if no group has been ready for some time. */
+    boolean isWithoutGroup() {
+        return clock.nanoTime() - readyNanos > ALARM_NANOS;
+    }
+}

@@ -1,0 +1,40 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.journal;
+
+import io.mortise.kernel.metadata.JournalGroup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * What a journal node tells the active node on the peer link. The leader of a group reports
+ * regularly, and the other nodes only while they know of no leader.
+ *
+ * @param identity see {@link JournalGroup#identity}
+ * @param leader null unless the node is its group's leader
+ */
+record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
+    /**
+     * The state of a group, as its leader knows it.
+     *
+     * @param oldestEpoch that of its oldest ledger which no order has released, or {@link
+     *     Long#MAX_VALUE}
+     * @param full describes a full disk, or is null
+     */
+    record Leader(
+            int nodeId,
+            long term,
+            List<JournalGroup.Node> nodes,
+            Set<Integer> inSync,
+            int maxFeatureLevel,
+            long bytes,
+            long writtenBytes,
+            long oldestEpoch,
+            @Nullable String full,
+            boolean takesPacks) {}
+}

@@ -1,0 +1,193 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.journal;
+
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.PeerLink;
+import io.mortise.kernel.journal.JournalFrames.LedgerEnd;
+import io.mortise.kernel.journal.JournalFrames.LedgerOffset;
+import io.mortise.kernel.journal.JournalFrames.NodeState;
+import io.mortise.kernel.journal.JournalFrames.PutPack;
+import io.mortise.kernel.journal.JournalFrames.ReadPack;
+import io.mortise.kernel.link.Body;
+import io.mortise.kernel.link.Encoded;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.listener.DedicatedLoop;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.Scheduler;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Serves the streams of broker nodes and of the active node on a journal node. Its state is
+ * confined to its event loop.
+ */
+final class PackServer implements AutoCloseable {
+    private static final int MAX_STREAMS = 256;
+
+    /** A client asks for this node's state several times in a second. */
+    private static final int IDLE_SECONDS = 30;
+
+    private static final Refusal NO_PUTS = new Refusal(Reason.NOT_LEADER, "it takes no packs");
+
+    private final int group;
+    private final ClusterNode cluster;
+    private final Ledgers ledgers;
+    private final GroupLeadership leadership;
+    private final Scheduler scheduler;
+    private final Metrics.Counter readBytes;
+    private final DedicatedLoop loop = new DedicatedLoop("journal");
+    private final LedgerAppends appends;
+    private final Set<NodeStream> streams = new HashSet<>();
+
+    PackServer(
+            int group,
+            ClusterNode cluster,
+            Ledgers ledgers,
+            GroupLeadership leadership,
+            PluginEnvironment environment) {
+        Metrics metrics = environment.metrics().kernel();
+        this.group = group;
+        this.cluster = cluster;
+        this.ledgers = ledgers;
+        this.leadership = leadership;
+        this.scheduler = environment.scheduler();
+        this.readBytes =
+                metrics.counter(
+                        "mortise_journal_read_bytes_total",
+                        "Bytes of packs that this journal node has sent to readers");
+        this.appends = new LedgerAppends(ledgers, loop.eventLoop(), environment.clock(), metrics);
+        var _ =
+                loop.eventLoop()
+                        .scheduleWithFixedDelay(
+                                this::closeIdleStreams,
+                                IDLE_SECONDS,
+                                IDLE_SECONDS,
+                                TimeUnit.SECONDS);
+        cluster.link()
+                .serveStreams(
+                        hello ->
+                                CompletableFuture.supplyAsync(
+                                        () -> answer(hello), loop.eventLoop()));
+    }
+
+    /** Thread-safe. */
+    long writtenBytes() {
+        return appends.writtenBytes();
+    }
+
+    private PeerLink.StreamAnswer answer(byte[] hello) {
+        if (streams.size() >= MAX_STREAMS
+                || !NodeJson.decode(hello, StreamHello.class)
+                        .equals(new StreamHello(group, cluster.members().roster().group()))) {
+            return new PeerLink.StreamAnswer(new byte[0], null);
+        }
+        return new PeerLink.StreamAnswer(
+                hello,
+                channel ->
+                        loop.eventLoop()
+                                .register(channel)
+                                .addListener(
+                                        registered -> {
+                                            if (registered.isSuccess()) {
+                                                serve(channel);
+                                            }
+                                        }));
+    }
+
+    private void serve(Channel channel) {
+        loop.track(channel);
+        var stream = new NodeStream(channel, () -> true, FeatureLevel.JOURNAL_GROUPS::number);
+        streams.add(stream);
+        stream.onClose(() -> streams.remove(stream));
+        stream.on(
+                Signal.JOURNAL_STATE,
+                reply ->
+                        reply.send(
+                                leadership.takesPacks()
+                                        ? new NodeState(
+                                                cluster.replicator().term(),
+                                                appends.stalledMillis())
+                                        : NodeState.NO_PUTS));
+        stream.on(Op.PUT_PACK, PutPack::read, this::put);
+        stream.on(
+                Op.READ_PACK,
+                ReadPack::read,
+                (range, reply) -> inBackground(reply, () -> read(range)));
+        stream.on(
+                Op.LEDGER_END,
+                LedgerEnd::read,
+                (request, reply) -> inBackground(reply, () -> end(request.epoch())));
+        channel.config().setAutoRead(true);
+    }
+
+    private void closeIdleStreams() {
+        streams.stream().filter(it -> !it.takeHeard()).toList().forEach(NodeStream::close);
+    }
+
+    private void put(PutPack pack, Reply reply) {
+        if (!leadership.takesPacks()) {
+            reply.refuse(NO_PUTS);
+        } else if (pack.epoch() < leadership.packsFrom()) {
+            reply.refuse(new Refusal(Reason.FENCED_EPOCH, "the pack's epoch has ended"));
+        } else {
+            appends.put(pack, reply);
+        }
+    }
+
+    private void inBackground(Reply reply, Supplier<Body> task) {
+        reply.sendWhenDone(CompletableFuture.supplyAsync(task, scheduler::execute));
+    }
+
+    /**
+     * Only the leader can tell that a pack is lost, which it does with {@code UNKNOWN_RESOURCE}.
+     */
+    private Body read(ReadPack range) {
+        boolean wasLeading = leadership.isLeading();
+        ByteBuf found;
+        try {
+            found = ledgers.read(range);
+        } catch (IOException e) {
+            throw new RefusedException(Reason.STORAGE_FAILED, PlainFailure.text(e));
+        }
+        if (found == null) {
+            throw new RefusedException(
+                    wasLeading && cluster.replicator().awaitLease()
+                            ? Reason.UNKNOWN_RESOURCE
+                            : Reason.OFFSET_OUT_OF_RANGE,
+                    "it lacks the pack");
+        }
+        readBytes.add(found.readableBytes());
+        return new Encoded(Op.RESPONSE, found);
+    }
+
+    private Body end(long epoch) {
+        if (!leadership.isLeading() || !cluster.replicator().awaitLease()) {
+            throw new RefusedException(Reason.OFFSET_OUT_OF_RANGE, "it is not the leader");
+        }
+        return new LedgerOffset(ledgers.end(epoch));
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

@@ -1,0 +1,176 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static io.mortise.tests.cluster.StoreCluster.produce;
+import static io.mortise.tests.cluster.StoreCluster.read;
+import static io.mortise.tests.cluster.StoreCluster.values;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.testing.Await;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Journal groups that are full, absent or lost, and members that are not the ones they served. */
+@Tag("system")
+@Tag("cluster")
+@Tag("no-rerun")
+@Timeout(400)
+class JournalGroupFaultsTest extends JournalFixture {
+    @Test
+    void writesAvoidAFullOrAbsentGroup() throws Exception {
+        EmbeddedGroup full = group(2, "plugins: {storage-segment: {reserveBytes: 1000000GB}}");
+        full.nodes.start();
+        while (!full.status().path("state").asText().equals("full")) {
+            write("beside" + written.size() + "-", 1);
+        }
+        awaitAlarm("journal group 2 is full");
+        int leader = first.nodes.awaitActive();
+        first.nodes.stop(leader);
+        Await.until("another leader", () -> first.status().path("leader").asInt(leader) != leader);
+        first.await("ready");
+        writeTo(first, "successor");
+
+        first.close();
+        write("inline", 20);
+        awaitAlarm("journal group 1 is unavailable");
+        awaitAlarm("no journal group takes writes");
+        assertThat(cluster.run("remote sync --skip-lost"))
+                .contains("journal group 1 cannot be read")
+                .doesNotContain("given up");
+
+        first.start("ready");
+        writeTo(first, "again");
+        emptyCache();
+        assertThat(read(node, "t")).isEqualTo(written);
+        assertThat(full.writtenBytes()).isZero();
+    }
+
+    @Test
+    void aGroupWithoutAMajorityIsDrainedFromItsSurvivor() throws Exception {
+        write("more", 100);
+        int survivor = first.nodes.passive();
+        Await.until("the survivor's copy", () -> first.holds(survivor, "<more99>"));
+        for (int id : EmbeddedCluster.NODES) {
+            if (id != survivor) {
+                first.nodes.loseDisk(id);
+            }
+        }
+        first.await("unavailable");
+        emptyCache();
+        assertThat(read(node, "t")).isEqualTo(written);
+        cluster.run("topic config t --set write.path=members");
+
+        assertThat(cluster.run("cluster remove --group 1")).contains("is removed");
+
+        assertThat(first.nodes.awaitRefusal(survivor)).contains("was removed");
+        emptyCache();
+        assertThat(read(node, "t")).isEqualTo(written);
+    }
+
+    @Test
+    void onlyForceGivesUpTheRecordsOfALostGroup() throws Exception {
+        cluster.members.createTopic("stored", StoreCluster.PACKED);
+        TieredBrokers.sync(cluster.members);
+        List<String> kept = new ArrayList<>(written);
+        writeTo(first, "lost");
+
+        for (int id : EmbeddedCluster.NODES) {
+            first.nodes.loseDisk(id);
+        }
+        first.nodes.start();
+        awaitOwnAlarm(first, "group 1 has other data");
+        EmbeddedGroup second = group(2, "").start("ready");
+        emptyCache();
+        kept.addAll(second.writeUntilUsed(node, "t", "later"));
+        List<String> stored = produce(node, "stored", values("stored", 1));
+        cluster.stopNodes();
+        Path pack = cluster.packsWith("<stored").getFirst();
+        Path aside = Files.move(pack, folder.resolve("pack"));
+
+        var removal =
+                CompletableFuture.supplyAsync(
+                        () -> cluster.run("cluster remove --group 1"), Thread::startVirtualThread);
+        Await.until(
+                "a failed cycle",
+                () ->
+                        first.status().path("reason").asText().contains("offset")
+                                || first.status()
+                                        .path("reason")
+                                        .asText()
+                                        .contains("cannot be read"));
+        assertThat(cluster.run("audit")).doesNotContain("SkipLostRecords");
+        var forced =
+                CompletableFuture.supplyAsync(
+                        () -> cluster.run("cluster remove --group 1 --force"),
+                        Thread::startVirtualThread);
+        Await.until("the loss", () -> cluster.run("audit").contains("SkipLostRecords"));
+        Files.move(aside, pack);
+
+        assertThat(List.of(forced.get(), removal.get())).allMatch(it -> it.contains("is removed"));
+        node = cluster.startNode();
+        assertThat(read(node, "t")).isEqualTo(kept);
+        assertThat(read(node, "stored")).as("a pack of another place").isEqualTo(stored);
+    }
+
+    @Test
+    void aGroupKeepsItsPacksForADayAfterAllMembersHaveStopped() throws Exception {
+        long earlier = first.awaitBytes();
+        cluster.stopNodes();
+        cluster.members.close();
+        cluster.members.start();
+        node = cluster.startNode();
+        first.await("ready");
+        writeTo(first, "later");
+        long all = first.awaitBytes();
+
+        Await.until(
+                "the deletion of the later ledger",
+                () -> {
+                    TieredBrokers.sync(cluster.members);
+                    return first.status().path("bytes").asLong(all) < all;
+                });
+
+        assertThat(first.status().path("bytes").asLong()).isGreaterThanOrEqualTo(earlier);
+    }
+
+    @Test
+    void restoredMembersNeitherUseNorEmptyTheOldGroup() throws Exception {
+        TieredBrokers.sync(cluster.members);
+        List<String> backedUp = List.copyOf(written);
+        writeTo(first, "unsaved");
+
+        cluster.stopNodes();
+        for (int id : EmbeddedCluster.NODES) {
+            cluster.members.loseDisk(id);
+        }
+
+        cluster.members.alone(0).restoreRemote();
+        cluster.members.start();
+
+        awaitOwnAlarm(first, "has served another state of the members");
+        EmbeddedGroup second = group(2, "").start("ready");
+        node = cluster.startNode();
+        List<String> later = second.writeUntilUsed(node, "t", "later");
+        for (int i = 0; i < 3; i++) {
+            TieredBrokers.sync(cluster.members);
+        }
+        assertThat(read(node, "t"))
+                .isEqualTo(Stream.concat(backedUp.stream(), later.stream()).toList());
+        assertThat(first.status().isMissingNode()).isTrue();
+        assertThat(first.nodes.command(first.nodes.awaitActive(), "status"))
+                .as("ledgers")
+                .containsPattern("topics +[1-9]");
+    }
+}

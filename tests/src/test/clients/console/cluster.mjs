@@ -39,6 +39,21 @@ export async function aBrokerNode() {
   await screenshot("broker-nodes");
 }
 
+/** A producer writes through group 1 meanwhile. */
+export async function theLayersShowTheirTraffic() {
+  const layer = (name) => page.getByRole("group", { name });
+  await open("nodes");
+  await see(/^ready$/, row("group 1"));
+  await see(/^3 of 3$/, row("group 1"));
+  await see(/^Packs to groups [\d.]+ Ki?B\/s$/);
+  await see(/^Stubs and small batches [1-9].*B\/s$/);
+  await see(/group 1 [\d.]+ Ki?B\/s/, layer("Journal layer"));
+  await see(/broker 1000 [\d.]+ Ki?B\/s/, layer("Broker layer"));
+  await see(/ active$/, layer("Meta layer"));
+  await accessible();
+  await screenshot("layers");
+}
+
 export async function aNodeIsDown(id) {
   await see(/^unreachable$/, row(`node ${id}`));
   await see(/^behind$/, row(`node ${id}`));

@@ -33,6 +33,20 @@ export interface BrokerNode {
   relayedConnections: number | null;
   remote?: string | null;
   sessions: number | null;
+  appendedBytes?: Record<WritePath, number> | null;
+}
+
+export type WritePath = "members" | "journal" | "store";
+
+/** The figures are null on a passive member, and while the group has no leader. */
+export interface JournalGroup {
+  id: number;
+  state: string | null;
+  leader: number | null;
+  bytes: number | null;
+  writtenBytes: number | null;
+  reason: string | null;
+  members: { id: number; inSync: boolean | null }[];
 }
 
 export interface Replication {
@@ -40,6 +54,7 @@ export interface Replication {
   term: number;
   members: Member[];
   brokers?: BrokerNode[];
+  groups?: JournalGroup[];
   warnings: string[];
 }
 

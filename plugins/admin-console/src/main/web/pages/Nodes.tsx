@@ -3,16 +3,24 @@
 
 import { useState } from "preact/hooks";
 import { type ApiError, change, getAs, path } from "../api/client";
-import { type BrokerNode, type Cluster, type Member, type Replication, useCluster } from "../api/cluster";
+import {
+  type BrokerNode,
+  type Cluster,
+  type JournalGroup,
+  type Member,
+  type Replication,
+  useCluster,
+} from "../api/cluster";
 import { type Loaded, pause, REFRESH_MILLIS, useTask } from "../api/hooks";
 import { actsAs } from "../api/session";
 import { toBase64 } from "../text/bytes";
-import { count } from "../text/format";
+import { bytes, count } from "../text/format";
 import { confirm, useSubmit } from "../ui/dialogs";
 import { Input, useForm } from "../ui/fields";
 import { Await, Badge, Card, Empty, Note, Page, Problem } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
+import { groupTone, Layers } from "./Layers";
 
 const TONES = { active: "good", passive: "good", opening: "warning", copying: "warning", unreachable: "bad" } as const;
 
@@ -54,8 +62,30 @@ function BrokerNodes({ nodes }: { nodes: BrokerNode[] }) {
   );
 }
 
+function JournalGroups({ groups }: { groups: JournalGroup[] }) {
+  const inSync = ({ leader, members }: JournalGroup) =>
+    leader === null ? "–" : `${members.filter((it) => it.inSync).length} of ${members.length}`;
+  return (
+    <Card title="Journal groups">
+      <LocalList
+        label="Journal groups"
+        rows={groups}
+        rowKey={(it) => String(it.id)}
+        columns={[
+          ["Group", (it) => `group ${it.id}`],
+          ["State", (it) => <Badge tone={groupTone(it)}>{it.state ?? "registered"}</Badge>],
+          ["Leader", (it) => it.leader ?? "–", "number minor"],
+          ["In sync", inSync, "number"],
+          ["Packs", (it) => (it.bytes === null ? "–" : bytes(it.bytes)), "number"],
+          ["Reason", (it) => (it.reason ? <Text value={it.reason} most={2000} /> : "–"), "name"],
+        ]}
+      />
+    </Card>
+  );
+}
+
 function Members(props: Replication & { removable?: boolean }) {
-  const { active, term, members, brokers = [], warnings, removable = false } = props;
+  const { active, term, members, brokers = [], groups = [], warnings, removable = false } = props;
   const newest = members.find((it) => it.id === active)?.commitIndex ?? -1;
   const lag = ({ commitIndex }: Member) =>
     commitIndex < 0 || newest < 0 ? "–" : count(Math.max(0, newest - commitIndex));
@@ -103,6 +133,7 @@ function Members(props: Replication & { removable?: boolean }) {
         />
       </Card>
       {brokers.length > 0 && <BrokerNodes nodes={brokers} />}
+      {groups.length > 0 && <JournalGroups groups={groups} />}
       <Card title="Warnings">
         <LocalList
           label="Warnings"
@@ -203,7 +234,12 @@ export function Nodes() {
       <Await loaded={cluster}>
         {({ replication }) =>
           replication ? (
-            <Members {...replication} removable={actsAs("administrator")} />
+            <>
+              {Boolean(replication.brokers?.length || replication.groups?.length) && (
+                <Layers replication={replication} />
+              )}
+              <Members {...replication} removable={actsAs("administrator")} />
+            </>
           ) : (
             <Empty title="This broker is not replicated" />
           )

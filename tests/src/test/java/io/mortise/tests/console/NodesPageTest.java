@@ -6,6 +6,7 @@ package io.mortise.tests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.cluster.ClusterProcesses;
+import io.mortise.tests.cluster.PacedProducer;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
@@ -67,6 +68,27 @@ class NodesPageTest {
             cluster.kill(active);
             cluster.await("the alarm", () -> status(survivor).contains("[no-leader]"));
             assertThat(status(survivor)).contains("ready     no", "[member-down]");
+        }
+    }
+
+    @Test
+    void theLayersShowTheirTraffic(@TempDir Path folder) throws Exception {
+        String store =
+                "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
+                        .formatted(Files.createDirectory(folder.resolve("bucket")));
+        try (var cluster = new ClusterProcesses(folder, 3, store, "electionTimeoutMillis: 3000")) {
+            cluster.addBrokerNode();
+            cluster.addGroup(1);
+            cluster.start().awaitGroups(1);
+            BrokerProcess active = cluster.node(cluster.awaitActive());
+            active.command(
+                    "topic create t --config remote.storage.enable=true --config write.path=journal"
+                            .split(" "));
+            try (var _ = new PacedProducer(cluster.kafkaBootstrap(), Map.of(), "t", 4_000, 10);
+                    var browser = new Browser(active)) {
+                browser.step("logInByLink", Browser.token(active.command("console")));
+                browser.step("theLayersShowTheirTraffic");
+            }
         }
     }
 

@@ -23,6 +23,16 @@ brokers:
     maxReplicas: 10
     targetCPUUtilizationPercentage: 70
 
+# Journal groups take the writes of topics with write.path=journal. They need a cluster with config.remoteStorage.
+# Run `mortise cluster remove --group N` before you take a number out of the list. Its volumes are kept.
+journal:
+  groups: []                # such as [1, 2]; a number is never used again
+  replicaCount: 3           # the nodes of each group: 3 or 5
+  resources: {}             # empty: those of the members
+  persistence:
+    size: 10Gi
+    storageClass: ""        # empty: the cluster's default; "-": none
+
 image:
   repository: mortise       # where you have pushed the image
   tag: ""                   # by default the chart's appVersion

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 {{- /* Refuses what would install and then not work. */ -}}
 {{- define "mortise.checks" -}}
 {{- include "mortise.clusterChecks" . -}}
+{{- include "mortise.journalChecks" . -}}
 {{- if hasKey .Values.config "listeners" -}}
 {{-   fail "config.listeners is not allowed: use listeners, from which the Services are made, too" -}}
 {{- end -}}
@@ -49,6 +50,9 @@ SPDX-License-Identifier: Apache-2.0
 {{-   if include "mortise.brokers" . -}}
 {{-     fail "brokers need a cluster: replicaCount 3 or 5" -}}
 {{-   end -}}
+{{-   if (default dict .Values.journal).groups -}}
+{{-     fail "journal.groups need a cluster: replicaCount 3 or 5" -}}
+{{-   end -}}
 {{-   if (default dict .Values.cluster).maintenance -}}
 {{-     fail "cluster.maintenance needs replicaCount 3 or 5" -}}
 {{-   end -}}
@@ -85,6 +89,22 @@ SPDX-License-Identifier: Apache-2.0
 {{-         fail (printf "the listener %s collides with the port %s (%d): change the listener or cluster.port" $name $peerName (int $port)) -}}
 {{-       end -}}
 {{-     end -}}
+{{-   end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "mortise.journalChecks" -}}
+{{- $hasStore := not (empty .Values.config.remoteStorage) -}}
+{{- range .Values.extraEnv -}}
+{{-   $hasStore = or $hasStore (regexMatch "(?i)^MORTISE_REMOTE_?STORAGE(__|$)" .name) -}}
+{{- end -}}
+{{- range include "mortise.groups" . | fromJsonArray -}}
+{{-   if not $hasStore -}}
+{{-     fail "journal.groups need an object store: set config.remoteStorage" -}}
+{{-   end -}}
+{{-   $name := include "mortise.workload" (dict "group" (int .) "Values" $.Values "Release" $.Release) -}}
+{{-   if gt (len $name) 52 -}}
+{{-     fail (printf "journal.groups: the name %s has more than the 52 characters that a StatefulSet can have" $name) -}}
 {{-   end -}}
 {{- end -}}
 {{- end -}}

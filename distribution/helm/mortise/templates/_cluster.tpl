@@ -18,11 +18,11 @@ cluster.peers. A node binds the address of its own name. The kubelet writes exac
 resolves while DNS still has no address for the pod, or the previous one.
 */ -}}
 {{- define "mortise.peers" -}}
-{{- $name := include "mortise.name" . -}}
+{{- $name := include "mortise.workload" . -}}
 {{- $port := int (include "mortise.cluster" . | fromYaml).port -}}
 {{- $peers := list -}}
 {{- range $id := until (int .Values.replicaCount) -}}
-{{-   $peers = append $peers (printf "%d@%s-%d.%s-headless.%s.svc.%s:%d" $id $name $id $name $.Release.Namespace $.Values.clusterDomain $port) -}}
+{{-   $peers = append $peers (printf "%d@%s-%d.%s.%s.svc.%s:%d" $id $name $id (include "mortise.headless" $) $.Release.Namespace $.Values.clusterDomain $port) -}}
 {{- end -}}
 {{- toJson $peers -}}
 {{- end -}}

@@ -8,17 +8,28 @@ SPDX-License-Identifier: Apache-2.0
 {{- .Values.fullnameOverride | default $usual | replace "." "-" | trunc 52 | trimSuffix "-" -}}
 {{- end -}}
 
+{{- /* The StatefulSet of the members, or with `.group` of a journal group. */ -}}
+{{- define "mortise.workload" -}}
+{{ include "mortise.name" . }}{{ with .group }}-journal-{{ . }}{{ end }}
+{{- end -}}
+
+{{- /* The Service that gives the pods of that StatefulSet their DNS names. */ -}}
+{{- define "mortise.headless" -}}
+{{ include "mortise.workload" . }}{{ if not .group }}-headless{{ end }}
+{{- end -}}
+
 {{- /* The Service inside the cluster. */ -}}
 {{- define "mortise.host" -}}
 {{ include "mortise.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{- /*
-The ConfigMap of a member or single node, or with `.broker` of a broker node. In a cluster its name depends on the configuration.
+The ConfigMap of a member or single node, with `.broker` of a broker node, or with `.group` of a journal node.
+In a cluster its name depends on the configuration.
 A change therefore never reaches an outdated pod, whose container could not restart with a mistaken setting.
 */ -}}
 {{- define "mortise.configMap" -}}
-{{ include "mortise.name" . }}{{ if .broker }}-brokers{{ end }}
+{{ include "mortise.workload" . }}{{ if .broker }}-brokers{{ end }}
 {{- if include "mortise.cluster" . }}-config-{{ include "mortise.config" . | sha256sum | trunc 10 }}{{ end }}
 {{- end -}}
 
@@ -26,10 +37,13 @@ A change therefore never reaches an outdated pod, whose container could not rest
 {{ .Values.auth.existingSecret | default (printf "%s-admin" (include "mortise.name" .)) }}
 {{- end -}}
 
-{{- /* Without versions: what has these cannot be changed by an upgrade. */ -}}
+{{- /* Without versions: what has these cannot be changed by an upgrade. With `.group`, it selects only that journal group. */ -}}
 {{- define "mortise.selector" -}}
-app.kubernetes.io/name: mortise
+app.kubernetes.io/name: mortise{{ if .group }}-journal{{ end }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- with .group }}
+mortise.io/journal-group: {{ quote . }}
+{{- end }}
 {{- end -}}
 
 {{- define "mortise.labels" -}}

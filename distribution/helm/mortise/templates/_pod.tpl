@@ -2,7 +2,7 @@
 Copyright 2026 the Mortise authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
-{{- /* The pod template of a member or single node, or with `.broker` of a broker node. */ -}}
+{{- /* The pod template of a member or single node, with `.broker` of a broker node, or with `.group` of a journal node. */ -}}
 {{- define "mortise.pod" -}}
 {{- $broker := not (empty .broker) }}
 {{- $listeners := include "mortise.listeners" . | fromYaml }}
@@ -78,6 +78,11 @@ spec:
         - {name: MORTISE_CLUSTER__META, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
         {{- else if $cluster }}
+        {{- if .group }}
+        - {name: MORTISE_ROLES, value: "[journal]"}
+        - {name: MORTISE_CLUSTER__GROUP, value: {{ quote .group }}}
+        - {name: MORTISE_CLUSTER__META, value: {{ include "mortise.journalMeta" . | quote }}}
+        {{- end }}
         - {name: MORTISE_CLUSTER__PEERS, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
         - name: MORTISE_NODE_ID

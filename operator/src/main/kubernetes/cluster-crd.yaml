@@ -88,6 +88,37 @@ spec:
                       description: By default those of the members.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                journal:
+                  description: Journal groups, which take the writes of topics with write.path=journal. They need config.remoteStorage.
+                  type: object
+                  default: {}
+                  properties:
+                    groups:
+                      description: Their numbers. A group whose number is taken out is drained and removed, and the number is never used again.
+                      type: array
+                      x-kubernetes-list-type: set
+                      maxItems: 24
+                      items: {type: integer, minimum: 1, maximum: 999999999}
+                      default: []
+                    replicaCount:
+                      description: The nodes of each group. It cannot change for a group.
+                      type: integer
+                      enum: [3, 5]
+                      default: 3
+                    resources:
+                      description: By default those of the members.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    persistence:
+                      description: The volume of each journal node. It cannot change for a group.
+                      type: object
+                      default: {}
+                      properties:
+                        size: {type: string, pattern: '^[0-9]+(\.[0-9]+)?([KMGTP]i|[kMGTP])?$', default: 10Gi}
+                        storageClass:
+                          description: Empty for the default class, and "-" for none.
+                          type: string
+                          default: ""
                 clusterDomain: {type: string, minLength: 1, default: cluster.local}
                 auth:
                   description: The administrator that the first start adds, and as whom the operator logs in.

@@ -23,6 +23,7 @@ rules:
   - {apiGroups: [mortise.io], resources: [mortiseclusters/status, mortiseresources/status], verbs: [patch]}
   # With OwnerReferencesPermissionEnforcement, adopting an orphaned object requires the right to delete it.
   - {apiGroups: [apps], resources: [statefulsets, deployments], verbs: [get, create, patch, delete]}
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, patch, delete]}
   - {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}

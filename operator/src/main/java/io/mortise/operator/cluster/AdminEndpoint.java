@@ -62,6 +62,11 @@ final class AdminEndpoint {
         send("DELETE", "/cluster/members/" + id, 40);
     }
 
+    /** Begins the drain of a journal group. It never uses force, which would give up records. */
+    void drain(int group) throws IOException {
+        send("DELETE", "/cluster/groups/" + group, 20);
+    }
+
     private JsonNode send(String method, String path, int timeoutSeconds) throws IOException {
         try (HttpAdminApi api = open(Duration.ofSeconds(timeoutSeconds))) {
             return api.send(method, path, null);

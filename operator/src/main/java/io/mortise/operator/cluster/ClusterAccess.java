@@ -33,7 +33,11 @@ public final class ClusterAccess {
     /** Returns true if a URL names a Service or a member of a cluster, with its namespace. */
     public static boolean isUrlOf(String url, String namespace, String cluster) {
         var names = new Names(namespace, cluster);
-        return Stream.of(names.base(), names.headless(), names.external(), names.brokers())
+        return Stream.of(
+                        names.base(),
+                        names.headless(Role.MEMBER),
+                        names.external(),
+                        names.brokers())
                 .map(service -> Pattern.quote(service + "." + namespace))
                 .anyMatch(
                         host ->

@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Renders the objects that a resource owns. Claims and Secrets are not among them, so they outlive
@@ -31,7 +32,8 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
     private static final String COMPONENT = "app.kubernetes.io/component";
 
     /**
-     * Returns all objects, the pods' configuration before the pods.
+     * Returns the objects of the members and the broker nodes, the pods' configuration before the
+     * pods.
      *
      * @param members the number of members' pods, which differs from the spec's while it changes
      * @param holdBrokers true if broker nodes keep their present template, while they still scale
@@ -39,50 +41,65 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
      */
     List<HasMetadata> render(int members, boolean holdBrokers, Role serving) {
         List<HasMetadata> objects = new ArrayList<>();
-        var files = new ConfigFiles(names, spec);
-        for (Role role : Role.values()) {
-            objects.add(
-                    new ConfigMapBuilder()
-                            .withMetadata(
-                                    metadata(role).withName(files.configMapName(role)).build())
-                            .withData(files.of(role))
-                            .build());
+        for (Role role : List.of(Role.MEMBER, Role.BROKER)) {
+            objects.add(configMap(role));
             objects.add(disruptionBudget(role));
         }
         objects.add(clientService(serving));
-        objects.add(headlessService(serving));
+        objects.add(headlessService(Role.MEMBER, serving == Role.BROKER));
         if (Port.forClients(spec).stream().anyMatch(Port::external)) {
             objects.add(externalService(serving));
         }
-        objects.add(statefulSet(members));
+        objects.add(statefulSet(Role.MEMBER, members, members, FixedField.annotations(spec)));
         objects.add(deployment(members, holdBrokers));
         return objects;
     }
 
-    private HasMetadata statefulSet(int members) {
+    /**
+     * Returns the objects of the journal group of {@link #names}, the StatefulSet last. The spec
+     * must be from {@link GroupSpec#derive}.
+     */
+    List<HasMetadata> renderGroup(int replicas) {
+        GroupSpec group = GroupSpec.of(spec.journal());
+        return List.of(
+                configMap(Role.JOURNAL),
+                disruptionBudget(Role.JOURNAL),
+                headlessService(Role.JOURNAL, true),
+                statefulSet(Role.JOURNAL, replicas, group.replicaCount(), group.annotations()));
+    }
+
+    private HasMetadata configMap(Role role) {
+        var files = new ConfigFiles(names, spec);
+        return new ConfigMapBuilder()
+                .withMetadata(metadata(role).withName(files.configMapName(role)).build())
+                .withData(files.of(role))
+                .build();
+    }
+
+    private HasMetadata statefulSet(
+            Role role, int replicas, int peers, Map<String, String> annotations) {
         return new StatefulSetBuilder()
-                .withMetadata(
-                        metadata(Role.MEMBER).withAnnotations(FixedField.annotations(spec)).build())
+                .withMetadata(metadata(role).withAnnotations(annotations).build())
                 .withNewSpec()
-                .withReplicas(members)
-                .withServiceName(names.headless())
+                .withReplicas(replicas)
+                .withServiceName(names.headless(role))
                 .withPodManagementPolicy("Parallel")
                 .withNewUpdateStrategy()
                 .withType("OnDelete") // The operator chooses the order and the moment.
                 .endUpdateStrategy()
-                .withSelector(selector(Role.MEMBER))
-                .withTemplate(new PodTemplate(names, spec, Role.MEMBER).render(members))
-                .withVolumeClaimTemplates(claimTemplate())
+                .withSelector(selector(role))
+                .withTemplate(new PodTemplate(names, spec, role).render(peers))
+                .withVolumeClaimTemplates(claimTemplate(role))
                 .endSpec()
                 .build();
     }
 
-    private PersistentVolumeClaim claimTemplate() {
+    private PersistentVolumeClaim claimTemplate(Role role) {
         String storageClass = spec.persistence().storageClass();
         return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName(PodVolumes.DATA)
-                .withLabels(names.selector(Role.MEMBER))
+                .withLabels(names.selector(role))
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")
@@ -139,9 +156,9 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
                 .build();
     }
 
-    private HasMetadata headlessService(Role serving) {
-        ObjectMetaBuilder metadata = metadata(Role.MEMBER).withName(names.headless());
-        if (serving == Role.BROKER) {
+    private HasMetadata headlessService(Role role, boolean scraped) {
+        ObjectMetaBuilder metadata = metadata(Role.MEMBER).withName(names.headless(role));
+        if (scraped) {
             metadata.addToLabels(COMPONENT, "clients");
         }
         return new ServiceBuilder()
@@ -149,7 +166,7 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
                 .withNewSpec()
                 .withClusterIP("None")
                 .withPublishNotReadyAddresses(true)
-                .withSelector(names.selector(Role.MEMBER))
+                .withSelector(names.selector(role))
                 .withPorts(Port.forMembers(spec).stream().map(it -> port(it).build()).toList())
                 .endSpec()
                 .build();

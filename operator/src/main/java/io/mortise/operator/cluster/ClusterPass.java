@@ -13,10 +13,12 @@ import io.mortise.operator.status.InvalidField;
 import io.mortise.operator.status.UnsetFields;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** One pass over one cluster: observe, check, decide, apply. */
 final class ClusterPass {
+    private final KubernetesClient client;
     private final MortiseCluster resource;
     private final Names names;
     private final OwnedObjects owned;
@@ -26,6 +28,7 @@ final class ClusterPass {
 
     /** Observes the cluster, whether or not its spec is valid. */
     ClusterPass(KubernetesClient client, MortiseCluster resource) {
+        this.client = client;
         this.resource = resource;
         names = Names.of(resource);
         OwnerReference owner =
@@ -67,7 +70,8 @@ final class ClusterPass {
     }
 
     /**
-     * Writes the objects, takes at most one step on the members, and returns that step.
+     * Writes the objects, takes at most one step on the members, and returns that step. Once the
+     * members are done, it does the same for the journal groups.
      *
      * @param dryRun false if the API server has accepted this spec's objects before
      * @throws InvalidField before anything has changed
@@ -78,6 +82,7 @@ final class ClusterPass {
         FixedField.check(spec, members.annotations());
         checkDroppedFields(spec);
         secrets.check(spec, members.template());
+        var groups = new JournalGroups(client, resource, spec, owned, members);
 
         var planner =
                 new Planner(
@@ -87,13 +92,15 @@ final class ClusterPass {
                         members());
         Step step = planner.next();
         List<HasMetadata> objects =
-                new ClusterObjects(names, spec, owned.owner())
-                        .render(
-                                step instanceof Step.Scale scale
-                                        ? scale.replicas()
-                                        : members().replicas(),
-                                brokers.replicas() > 0 && !planner.membersAreCurrent(),
-                                brokers.serving(spec.runningBrokers()));
+                new ArrayList<>(
+                        new ClusterObjects(names, spec, owned.owner())
+                                .render(
+                                        step instanceof Step.Scale scale
+                                                ? scale.replicas()
+                                                : members().replicas(),
+                                        brokers.replicas() > 0 && !planner.membersAreCurrent(),
+                                        brokers.serving(spec.runningBrokers())));
+        objects.addAll(groups.render());
         owned.checkNames(objects);
         if (dryRun) {
             owned.dryRun(objects);
@@ -103,6 +110,10 @@ final class ClusterPass {
             secrets.generate(spec);
         }
         owned.apply(objects);
+        Step ofGroups = step instanceof Step.Done ? groups.take() : null;
+        if (ofGroups != null) {
+            return ofGroups;
+        }
         boolean rolledOut =
                 brokers.areRolledOut(spec.runningBrokers(), revision(spec, Role.BROKER));
         if (step instanceof Step.Done && rolledOut) {

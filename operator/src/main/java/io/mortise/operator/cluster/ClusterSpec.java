@@ -33,6 +33,7 @@ record ClusterSpec(
         Image image,
         Cluster cluster,
         Brokers brokers,
+        Journal journal,
         String clusterDomain,
         Auth auth,
         SortedMap<String, Listener> listeners,
@@ -70,6 +71,12 @@ record ClusterSpec(
             boolean maintenance) {}
 
     record Brokers(int replicaCount, @Nullable ResourceRequirements resources) {}
+
+    record Journal(
+            List<Integer> groups,
+            int replicaCount,
+            @Nullable ResourceRequirements resources,
+            Persistence persistence) {}
 
     record Auth(String user, @Nullable String existingSecret, @Nullable String usersSecret) {}
 

@@ -2,22 +2,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The names and labels of a cluster's objects. They are those of a Helm release with the resource's
  * name.
+ *
+ * @param group the journal group that {@link Role#JOURNAL} refers to, or 0
  */
-record Names(String namespace, String resource) {
+record Names(String namespace, String resource, int group) {
     static final String MANAGED_BY = "app.kubernetes.io/managed-by";
     static final String INSTANCE = "app.kubernetes.io/instance";
     static final String OPERATOR = "mortise-operator";
 
     private static final String NAME = "app.kubernetes.io/name";
+    private static final String GROUP = "mortise.io/journal-group";
+
+    Names(String namespace, String resource) {
+        this(namespace, resource, 0);
+    }
 
     static Names of(MortiseCluster resource) {
         return new Names(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
+    }
+
+    Names ofGroup(int number) {
+        return new Names(namespace, resource, number);
+    }
+
+    /** Returns the number of the journal group whose StatefulSet has a name, or 0. */
+    int groupOf(String workload) {
+        Matcher name =
+                Pattern.compile(Pattern.quote(base()) + "-journal-([1-9][0-9]{0,8})")
+                        .matcher(workload);
+        return name.matches() ? Integer.parseInt(name.group(1)) : 0;
     }
 
     /** Returns the name of the members' StatefulSet and of the clients' Service. */
@@ -25,8 +46,9 @@ record Names(String namespace, String resource) {
         return resource.contains("mortise") ? resource : resource + "-mortise";
     }
 
-    String headless() {
-        return base() + "-headless";
+    /** Returns the Service that gives the pods of a role's StatefulSet their DNS names. */
+    String headless(Role role) {
+        return role == Role.JOURNAL ? workload(role) : base() + "-headless";
     }
 
     String external() {
@@ -39,12 +61,17 @@ record Names(String namespace, String resource) {
 
     /** Returns the name of a role's StatefulSet or Deployment. */
     String workload(Role role) {
-        return role == Role.MEMBER ? base() : brokers();
+        return switch (role) {
+            case MEMBER -> base();
+            case BROKER -> brokers();
+            case JOURNAL -> base() + "-journal-" + group;
+        };
     }
 
     /** Returns true for a {@link ConfigFiles#configMapName}, and for the names of release 0.7.0. */
     boolean isConfigMap(String name) {
-        return name.matches(Pattern.quote(base()) + "(-brokers)?(-config-[0-9a-f]{10})?");
+        return name.matches(
+                Pattern.quote(base()) + "(-brokers|-journal-[0-9]+)?(-config-[0-9a-f]{10})?");
     }
 
     String pod(int id) {
@@ -71,7 +98,15 @@ record Names(String namespace, String resource) {
     }
 
     Map<String, String> selector(Role role) {
-        return Map.of(NAME, role.application(), INSTANCE, resource);
+        return role == Role.JOURNAL
+                ? Map.of(
+                        NAME,
+                        role.application(),
+                        INSTANCE,
+                        resource,
+                        GROUP,
+                        Integer.toString(group))
+                : Map.of(NAME, role.application(), INSTANCE, resource);
     }
 
     /** Returns {@link #selector} as the text that {@code kubectl -l} takes. */
@@ -80,6 +115,8 @@ record Names(String namespace, String resource) {
     }
 
     Map<String, String> labels(Role role) {
-        return Map.of(NAME, role.application(), INSTANCE, resource, MANAGED_BY, OPERATOR);
+        Map<String, String> labels = new HashMap<>(selector(role));
+        labels.put(MANAGED_BY, OPERATOR);
+        return labels;
     }
 }

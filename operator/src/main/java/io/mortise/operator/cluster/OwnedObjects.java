@@ -77,6 +77,16 @@ record OwnedObjects(KubernetesClient client, Names names, OwnerReference owner) 
         }
     }
 
+    /** Deletes those of the objects that exist and are this resource's, in the given order. */
+    void delete(List<HasMetadata> objects) {
+        for (HasMetadata object : objects) {
+            HasMetadata present = client.resource(object).get();
+            if (present != null && owns(present)) {
+                client.resource(present).delete();
+            }
+        }
+    }
+
     /** Returns true if the external Service exists and admits only some addresses. */
     boolean restrictsSources() {
         Service external =

@@ -28,9 +28,11 @@ import java.util.List;
  * @param revision the wanted {@link PodTemplate#revision}
  */
 record Planner(int wanted, String revision, boolean maintenance, Observation seen) {
+    static final String UPDATING = "Updating";
+    static final String NO_ACTIVE_NODE = "NoActiveNode";
+
     private static final int MIN_MEMBERS = 3;
     private static final String SCALING = "Scaling";
-    private static final String UPDATING = "Updating";
 
     Step next() {
         Step step = choose();
@@ -71,7 +73,7 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
             return step;
         }
         return roster == null
-                ? new Wait("NoActiveNode", seen.rosterProblem())
+                ? new Wait(NO_ACTIVE_NODE, seen.rosterProblem())
                 : updateAndGrow(roster);
     }
 

@@ -26,13 +26,22 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Renders the pod of a member or a broker node. The chart's _pod.tpl explains the choices. */
+/**
+ * Renders the pod of a member, a broker node or a journal node. The chart's _pod.tpl explains the
+ * choices.
+ */
 record PodTemplate(Names names, ClusterSpec spec, Role role) {
     /** The annotation by which an outdated member is recognized. */
     static final String REVISION = "mortise.io/revision";
 
     static final String CONTAINER = "mortise";
     static final String ADMIN_USER = "MORTISE_ADMIN_USER";
+
+    /**
+     * A journal group obeys only the members that it lists, so it lists all that a cluster can
+     * have. A new member can then become the active node at once, and no group restarts for it.
+     */
+    private static final int MAX_MEMBERS = 5;
 
     private static final String DNS_OPTIONS =
             "-Djava.security.properties=/etc/mortise/dns.properties -Dnetworkaddress.cache.ttl=1 ";
@@ -81,7 +90,7 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
                 .withPriorityClassName(spec.priorityClassName())
                 .withNodeSelector(spec.nodeSelector())
                 .withTolerations(spec.tolerations())
-                .withAffinity(role == Role.MEMBER ? keepApart() : spec.affinity())
+                .withAffinity(role.isStateful() ? keepApart() : spec.affinity())
                 .withImagePullSecrets(
                         spec.image().pullSecrets().stream().map(LocalObjectReference::new).toList())
                 .withContainers(container(members, volumes))
@@ -101,16 +110,16 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
                         .withResources(own == null ? spec.resources() : own)
                         .withEnv(environment(members))
                         .withVolumeMounts(volumes.mounts());
-        for (Port port : role == Role.MEMBER ? Port.forMembers(spec) : Port.forClients(spec)) {
+        for (Port port : role.isStateful() ? Port.forMembers(spec) : Port.forClients(spec)) {
             container.addNewPort().withName(port.name()).withContainerPort(port.number()).endPort();
         }
-        if (role == Role.MEMBER && spec.cluster().maintenance()) {
+        if (role.isStateful() && spec.cluster().maintenance()) {
             return container
                     .withCommand("bash", "-c", "trap 'exit 0' TERM; while true; do sleep 1; done")
                     .build();
         }
         container.withStartupProbe(probe("live", 2, 2, spec.startupSeconds() / 2));
-        if (role == Role.MEMBER) {
+        if (role.isStateful()) {
             container.withLivenessProbe(
                     probe("live", 10, 5, Math.max(6, spec.startupSeconds() / 10)));
             container.withReadinessProbe(probe("in-sync", 3, 3, 6));
@@ -125,21 +134,25 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
         List<EnvVar> variables = new ArrayList<>();
         variables.add(variable("MORTISE_CONF", "/etc/mortise"));
         variables.add(variable("MORTISE_DATA", "/var/lib/mortise"));
-        if (role == Role.MEMBER) {
+        if (role.isStateful()) {
             variables.add(variable(ADMIN_USER, spec.auth().user()));
             variables.add(variable("MORTISE_ADMIN_PASSWORD_FILE", "/etc/mortise-admin/password"));
         }
         variables.add(variable("MORTISE_LOG_FORMAT", spec.logFormat()));
         variables.add(variable("MORTISE_JAVA_OPTS", (DNS_OPTIONS + spec.javaOptions()).strip()));
+        if (role == Role.JOURNAL) {
+            variables.add(variable("MORTISE_ROLES", "[journal]"));
+            variables.add(variable("MORTISE_CLUSTER__GROUP", Integer.toString(names.group())));
+            variables.add(variable("MORTISE_CLUSTER__META", peers(Role.MEMBER, MAX_MEMBERS)));
+        }
         if (role == Role.BROKER) {
             variables.add(variable("MORTISE_ROLES", "[broker]"));
+            variables.add(variable("MORTISE_CLUSTER__META", peers(Role.MEMBER, members)));
+        } else {
+            variables.add(variable("MORTISE_CLUSTER__PEERS", peers(role, members)));
         }
-        variables.add(
-                variable(
-                        role == Role.MEMBER ? "MORTISE_CLUSTER__PEERS" : "MORTISE_CLUSTER__META",
-                        peers(members)));
         variables.add(variable("MORTISE_CLUSTER__KEY", "/etc/mortise-cluster/cluster.key"));
-        if (role == Role.MEMBER) {
+        if (role.isStateful()) {
             variables.add(
                     new EnvVarBuilder()
                             .withName("MORTISE_NODE_ID")
@@ -154,15 +167,18 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
         return variables;
     }
 
-    private String peers(int members) {
-        String domain = names.host(names.headless(), spec);
-        return IntStream.range(0, members)
+    /** Lists the first pods of a role's StatefulSet. */
+    private String peers(Role of, int count) {
+        String domain = names.host(names.headless(of), spec);
+        return IntStream.range(0, count)
                 .mapToObj(
                         id ->
                                 "\""
                                         + id
                                         + "@"
-                                        + names.pod(id)
+                                        + names.workload(of)
+                                        + "-"
+                                        + id
                                         + "."
                                         + domain
                                         + ":"

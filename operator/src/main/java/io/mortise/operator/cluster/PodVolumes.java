@@ -48,7 +48,7 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
 
     List<Volume> volumes(String configMap) {
         List<Volume> volumes = new ArrayList<>(List.of(emptyDir("tmp"), config(configMap)));
-        if (role == Role.MEMBER) {
+        if (role.isStateful()) {
             volumes.add(secret(PASSWORD, names.passwordSecret(spec), "password"));
         }
         volumes.add(secret(KEY, names.keySecret(spec), "cluster.key"));
@@ -71,7 +71,7 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
         mounts.add(mount(DATA, "/var/lib/mortise").build());
         mounts.add(mount("tmp", "/tmp").build());
         mounts.add(readOnly("config", "/etc/mortise"));
-        if (role == Role.MEMBER) {
+        if (role.isStateful()) {
             mounts.add(readOnly(PASSWORD, "/etc/mortise-admin"));
         }
         mounts.add(readOnly(KEY, "/etc/mortise-cluster"));
@@ -90,7 +90,7 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
         var files = new ProjectedVolumeSourceBuilder();
         files.addNewSource().withNewConfigMap().withName(configMap).endConfigMap().endSource();
         String users = spec.auth().usersSecret();
-        if (role == Role.MEMBER && users != null) {
+        if (role.isStateful() && users != null) {
             files.addNewSource()
                     .withNewSecret()
                     .withName(users)

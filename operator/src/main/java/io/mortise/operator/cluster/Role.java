@@ -2,13 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
-/** The two kinds of pods. */
+/** The kinds of pods. */
 enum Role {
-    MEMBER,
-    BROKER;
+    MEMBER("mortise"),
+    BROKER("mortise-broker"),
+    JOURNAL("mortise-journal");
 
-    /** The names differ, because the members' disruption budget must not count broker nodes. */
+    private final String application;
+
+    Role(String application) {
+        this.application = application;
+    }
+
+    /** The names differ, because the members' disruption budget must not count other nodes. */
     String application() {
-        return this == MEMBER ? "mortise" : "mortise-broker";
+        return application;
+    }
+
+    /** Returns true if the pods form a Raft group, and each has an id, a volume and users. */
+    boolean isStateful() {
+        return this != BROKER;
     }
 }

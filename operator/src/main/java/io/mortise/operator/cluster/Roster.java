@@ -8,13 +8,18 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The members by id, as the active node sees them. */
-record Roster(int active, SortedMap<Integer, State> members) {
+/** The members by id and the journal groups by number, as the active node sees them. */
+record Roster(
+        int active, SortedMap<Integer, State> members, SortedMap<Integer, GroupState> groups) {
     enum State {
         IN_SYNC,
         /** It is joining, catching up or unreachable. */
         BEHIND,
         LEAVING
+    }
+
+    Roster(int active, SortedMap<Integer, State> members) {
+        this(active, members, new TreeMap<>());
     }
 
     /** Reads {@code replication} of the response to {@code GET /api/v1/cluster}. */
@@ -29,7 +34,11 @@ record Roster(int active, SortedMap<Integer, State> members) {
                             ? State.LEAVING
                             : inSync ? State.IN_SYNC : State.BEHIND);
         }
-        return new Roster(replication.path("active").asInt(-1), members);
+        SortedMap<Integer, GroupState> groups = new TreeMap<>();
+        for (JsonNode group : replication.path("groups")) {
+            groups.put(group.path("id").asInt(), GroupState.of(group));
+        }
+        return new Roster(replication.path("active").asInt(-1), members, groups);
     }
 
     /** Returns the id of a member that is leaving, or -1. */

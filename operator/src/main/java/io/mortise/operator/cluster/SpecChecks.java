@@ -14,7 +14,7 @@ import java.util.Map;
 /** Refuses a spec that Kubernetes would accept and that would then not work. */
 final class SpecChecks {
     /** A StatefulSet puts its name and 11 more characters into a label of its pods. */
-    private static final int MAX_NAME_LENGTH = 52;
+    static final int MAX_NAME_LENGTH = 52;
 
     private static final int MAX_PORT_NAME_LENGTH = 15;
 
@@ -42,6 +42,7 @@ final class SpecChecks {
         checkAdmin(spec);
         spec.listeners().forEach(SpecChecks::checkListener);
         checkPorts(spec);
+        JournalChecks.check(names, spec);
     }
 
     private static void checkConfig(ObjectNode config) {

@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
-/** The operator's next action on a cluster's members. */
+/** The operator's next action on a cluster's members, or on a journal group. */
 sealed interface Step {
     /** Returns the reason of the condition {@code Ready}. */
     default String reason() {
         return switch (this) {
-            case Scale _, Remove _ -> "Scaling";
+            case Scale _, Remove _, Delete _ -> "Scaling";
+            case Drain _ -> GroupPlanner.DRAINING;
             case Restart _, Replace _ -> "Updating";
             case Wait wait -> wait.phase();
             case Done done -> done.state();
@@ -19,6 +20,8 @@ sealed interface Step {
         return switch (this) {
             case Scale scale -> "Changing the number of pods to " + scale.replicas();
             case Remove remove -> "Removing node " + remove.id();
+            case Drain _ -> "Beginning its drain";
+            case Delete _ -> "Deleting its objects; its volumes remain";
             case Restart restart -> "Restarting node " + restart.id();
             case Replace replace -> "Replacing the pod of node " + replace.id();
             case Wait wait -> wait.cause();
@@ -31,6 +34,12 @@ sealed interface Step {
 
     /** Asks the cluster to remove a member. */
     record Remove(int id) implements Step {}
+
+    /** Asks the cluster to drain and remove a journal group. */
+    record Drain(int group) implements Step {}
+
+    /** Deletes the objects of a journal group that has stopped. */
+    record Delete() implements Step {}
 
     /** Evicts an outdated pod, within the disruption budget. */
     record Restart(int id) implements Step {}

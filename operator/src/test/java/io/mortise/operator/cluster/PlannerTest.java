@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * anti-affinity.
  */
 final class PlannerTest {
-    private static final String WANTED = "new";
+    static final String WANTED = "new";
     private static final Map<Character, State> PODS =
             Map.of(
                     'R',
@@ -131,7 +131,7 @@ or get their pods back                 | 5 | RRR   | AIIBB | Scale[replicas=5]
                 .isEqualTo(follow);
     }
 
-    private static Observation observe(
+    static Observation observe(
             String pods, String roster, String revision, boolean nextClaimExists) {
         Map<Integer, MemberPod> byId = new HashMap<>();
         for (int id = 0; id < pods.length(); id++) {

@@ -49,6 +49,7 @@ listeners: {admin: {port: 1}, cluster-raft: {port: 2}}               | listeners
 listeners: {admin: {port: 1}, mqtt: {port: 1}}                       | listeners.mqtt.port
 listeners: {admin: {port: 1}, kafka: {port: 2, external: true}}      | listeners.kafka.advertised
 listeners: {admin: {port: 9101}}                                     | cluster.port
+journal: {groups: [1]}                                               | journal.groups
 cluster: {port: 9200}                                                | cluster.port
 clusterDomain: other.local                                           | clusterDomain
 auth: {user: root}                                                   | auth.user
@@ -81,8 +82,8 @@ persistence: {storageClass: fast}                                    | persisten
 
         assertThat(
                         revision(
-                                "{replicaCount: 5, brokers: {replicaCount: 2}, service:"
-                                        + " {annotations: {a: b}}}"))
+                                "{journal: {groups: [1]}, replicaCount: 5, brokers: {replicaCount:"
+                                        + " 2}, service: {annotations: {a: b}}}"))
                 .isEqualTo(revision);
         assertThat(revision("config: {topics: {defaults: {retention.ms: 1d}}}"))
                 .isNotEqualTo(revision);

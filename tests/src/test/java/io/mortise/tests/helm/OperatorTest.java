@@ -43,6 +43,7 @@ replicaCount: 5
 image: {repository: registry.example/mortise, tag: "2", pullPolicy: Always, pullSecrets: [pull]}
 cluster: {existingSecret: supplied, port: 9200, antiAffinity: preferred, topologyKey: zone}
 brokers: {replicaCount: 2, resources: {limits: {memory: 3Gi}}}
+journal: {groups: [1, 7], replicaCount: 5, resources: {limits: {memory: 4Gi}}, persistence: {size: 1Ti}}
 clusterDomain: example.test
 auth: {user: root, existingSecret: supplied, usersSecret: supplied}
 listeners:
@@ -57,7 +58,8 @@ bind: ["::"]
 service: {annotations: {a: b}}
 externalService: {annotations: {c: d}, externalTrafficPolicy: Cluster, loadBalancerSourceRanges: [192.0.2.0/24]}
 config:
-  cluster: {electionTimeoutMillis: 2000}
+  cluster: {electionTimeoutMillis: 2000, brokerTimeoutSeconds: 20}
+  remoteStorage: {store: s3}
   topics: {defaults: {retention.ms: 2592000000}}
 logFormat: json
 javaOptions: -Xmx1g
@@ -67,7 +69,11 @@ startupSeconds: 100
 terminationGracePeriodSeconds: 30
 serviceAccountName: broker
 priorityClassName: high
-extraEnv: [{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}]
+extraEnv:
+  - {name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}
+  - {name: MORTISE_REMOTE_STORAGE__FLUSH_MILLIS, value: "100"}
+  - {name: MORTISE_LISTENERS__DEVICES__MAX_CONNECTIONS, value: "9"}
+  - {name: MORTISE_LISTENERS__ADMIN__MAX_CONNECTIONS, value: "50"}
 extraVolumes: [{name: more, emptyDir: {}}]
 extraVolumeMounts: [{name: more, mountPath: /more}]
 podAnnotations: {e: f}
@@ -114,6 +120,13 @@ affinity:
         }
     }
 
+    @Nested
+    final class Journal extends OperatorJournalCases {
+        Journal() {
+            super(api, operator);
+        }
+    }
+
     @Test
     void rendersWhatTheChartRenders() throws Exception {
         String values = EVERY_FIELD.replace("{port: 9876}", "{port: 9876, enabled: true}");
@@ -129,7 +142,7 @@ affinity:
                 "the broker nodes",
                 () -> api.get(CLUSTERS + "shop").at("/status/brokers/readyReplicas").asInt() == 1);
 
-        assertEqualToChart("shop", values, 9);
+        assertEqualToChart("shop", values, 17);
         assertThat(api.get(CORE + "secrets/supplied")).isEqualTo(supplied);
         assertThat(api.exists(CORE + "secrets/shop-mortise-key")).isFalse();
 

@@ -20,7 +20,7 @@ groups:
           summary: "{{ $labels.instance }} is running but not ready"
           description: Run mortise status to see what the broker is waiting for.
       - alert: MortiseAlarm
-        expr: mortise_broker_alarms{alarm!="source-incomplete"} > 0
+        expr: mortise_broker_alarms{alarm!~"source-incomplete|group-unavailable|group-full"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -106,6 +106,23 @@ groups:
         annotations:
           summary: "An fsync in directory {{ $labels.directory }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
           description: Every durable acknowledgement waits at least that long. The disk is overloaded or failing.
+
+  - name: mortise-journal
+    rules:
+      - alert: MortiseJournalGroupUnavailable
+        expr: mortise_broker_alarms{alarm="group-unavailable"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports an unavailable journal group"
+          description: The group takes no writes, and readers may wait for its records. Run mortise cluster status on the active node to see the group and the cause.
+      - alert: MortiseJournalGroupFull
+        expr: mortise_broker_alarms{alarm="group-full"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports a full journal group"
+          description: The group takes no writes. Run mortise remote status to see why uploads are behind, or add disk space or another group.
 
   - name: mortise-resources
     rules:

@@ -165,3 +165,17 @@ tests:
             exp_annotations:
               summary: node1 has raised the alarm clock-skew
               description: Run mortise status to see the cause and what to do.
+  # Each alarm of a journal group raises its own alert, and not also MortiseAlarm.
+  - interval: 1m
+    input_series:
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="group-unavailable"}', values: 1+0x4 0+0x10}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="group-full"}', values: 0+0x4 1+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="MortiseJournalGroupUnavailable", severity="critical"}', value: 1}
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="MortiseJournalGroupFull", severity="critical"}', value: 1}

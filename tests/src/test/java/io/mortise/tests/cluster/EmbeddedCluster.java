@@ -174,6 +174,16 @@ public final class EmbeddedCluster implements AutoCloseable {
         return node;
     }
 
+    /** Starts the nodes of a journal group for these members. The caller closes it. */
+    public EmbeddedCluster startGroup(
+            int number, String sections, BiConsumer<Integer, EmbeddedBroker.Builder> ofNode)
+            throws IOException, InterruptedException {
+        return new EmbeddedCluster(
+                        folder.resolve("group-" + number), "roles: [journal]\n" + sections, ofNode)
+                .with("group: %d, meta: [%s]".formatted(number, peers(0)))
+                .start();
+    }
+
     /** Starts a node without the section {@code cluster}. */
     EmbeddedBroker startAlone(int id) throws IOException, InterruptedException {
         return run(id, alone(id));

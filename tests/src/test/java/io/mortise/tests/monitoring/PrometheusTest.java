@@ -69,7 +69,12 @@ class PrometheusTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Integer> memberPorts =
             EmbeddedCluster.NODES.stream().map(_ -> FreePorts.next()).toList();
+    private final List<Integer> journalPorts =
+            EmbeddedCluster.NODES.stream().map(_ -> FreePorts.next()).toList();
+    private final int brokerNodePort = FreePorts.next();
     private EmbeddedCluster cluster;
+    private EmbeddedCluster group;
+    private EmbeddedBroker brokerNode;
     private WatchedBroker broker;
     private ServerProcess prometheus;
     private int prometheusPort;
@@ -110,19 +115,7 @@ class PrometheusTest {
                                 .users(UsersFile.read("users.yaml", USERS))
                                 .start());
         UsersFile users = UsersFile.read("users.yaml", USERS);
-        cluster =
-                new EmbeddedCluster(
-                                home.resolve("cluster"),
-                                "plugins: {auth-builtin: {iterations: 10000}}",
-                                (id, builder) ->
-                                        builder.plugins(
-                                                        "storage-segment",
-                                                        "auth-builtin",
-                                                        "admin-http",
-                                                        "protocol-kafka")
-                                                .users(users)
-                                                .port("admin", memberPorts.get(id)))
-                        .start();
+        startCluster(home, users);
         startPrometheus(Files.createDirectory(home.resolve("prometheus")));
         useMqtt();
         useKafka();
@@ -137,12 +130,51 @@ class PrometheusTest {
         assertThat(broker.ask("POST", "/connectors", Map.of(), sink).status()).isEqualTo(200);
     }
 
+    /** Starts three members, a broker node and a journal group. */
+    private void startCluster(Path home, UsersFile users) throws Exception {
+        String withStore =
+                """
+                remoteStorage: {store: directory}
+                plugins: {auth-builtin: {iterations: 10000}, storage-directory: {path: '%s'}}
+                """
+                        .formatted(Files.createDirectory(home.resolve("bucket")));
+        cluster =
+                new EmbeddedCluster(
+                                home.resolve("cluster"),
+                                withStore,
+                                (id, builder) -> {
+                                    builder.plugins(
+                                            "storage-segment",
+                                            "storage-tiered",
+                                            "storage-directory",
+                                            "auth-builtin",
+                                            "admin-http",
+                                            "protocol-kafka");
+                                    if (id < memberPorts.size()) {
+                                        builder.users(users).port("admin", memberPorts.get(id));
+                                    } else {
+                                        builder.port("admin", brokerNodePort);
+                                    }
+                                })
+                        .start();
+        brokerNode = cluster.startBrokerNode(100, withStore);
+        group =
+                cluster.startGroup(
+                        1,
+                        "plugins: {auth-builtin: {iterations: 10000}}",
+                        (id, builder) ->
+                                builder.plugins("storage-segment", "auth-builtin", "admin-http")
+                                        .users(users)
+                                        .port("admin", journalPorts.get(id)));
+    }
+
     /** With the shipped configuration, but quicker. */
     private void startPrometheus(Path folder) throws Exception {
         String config =
                 Files.readString(SHIPPED.resolve("prometheus.yml"))
                         .replace("15s", "1s")
-                        .replace("localhost:8080", singleNode() + "\", \"" + members("\", \""));
+                        .replace(
+                                "localhost:8080", singleNode() + "\", \"" + clusterNodes("\", \""));
         Files.writeString(folder.resolve("prometheus.yml"), config);
         Files.writeString(folder.resolve("password"), "secret\n");
         Files.copy(SHIPPED.resolve("alerts.yml"), folder.resolve("alerts.yml"));
@@ -162,10 +194,16 @@ class PrometheusTest {
         return "127.0.0.1:" + broker.embedded().port("admin");
     }
 
-    private String members(String separator) {
-        return memberPorts.stream()
-                .map(it -> "127.0.0.1:" + it)
-                .collect(Collectors.joining(separator));
+    private String clusterNodes(String separator) {
+        return String.join(
+                separator,
+                addresses(memberPorts, separator),
+                addresses(journalPorts, separator),
+                "127.0.0.1:" + brokerNodePort);
+    }
+
+    private static String addresses(List<Integer> ports, String separator) {
+        return ports.stream().map(it -> "127.0.0.1:" + it).collect(Collectors.joining(separator));
     }
 
     private static String lines() {
@@ -212,7 +250,9 @@ class PrometheusTest {
     @AfterAll
     void stop() throws Exception {
         try (http;
+                var _ = group;
                 var _ = cluster;
+                var _ = brokerNode;
                 var _ = broker) {
             if (prometheus != null) {
                 prometheus.kill();
@@ -308,7 +348,7 @@ class PrometheusTest {
             }
         }
         assertThat(expressions).hasSizeGreaterThan(50);
-        Await.until("Prometheus scrapes", () -> givesData("sum(up) == 4"));
+        Await.until("Prometheus scrapes", () -> givesData("sum(up) == 8"));
         cluster.createTopic("timed-between-two-scrapes", Map.of());
         String write =
                 "{\"topic\": \"plant\", \"value\": \"so that a write is timed between two"
@@ -317,7 +357,9 @@ class PrometheusTest {
 
         for (String expression : expressions) {
             String instances =
-                    expression.contains("mortise_cluster_") ? members("|") : singleNode();
+                    expression.matches(".*mortise_(cluster|journal|append)_.*")
+                            ? clusterNodes("|")
+                            : singleNode();
             String query =
                     expression.replace("$instance", instances).replace("$__rate_interval", "5m");
             Await.until(query, () -> givesData(query));
@@ -329,13 +371,16 @@ class PrometheusTest {
     void replicationMetricsDescribeTheCluster() {
         for (String query :
                 List.of(
-                        "sum(mortise_cluster_role{role='active'}) == 1",
-                        "sum(mortise_cluster_role{role='passive'}) == 2",
-                        "count(mortise_cluster_tolerated_failures == 1) == 3",
-                        "count(mortise_cluster_lag_entries == 0) == 9",
-                        "count(mortise_cluster_elections_total > 0) == 3",
-                        "count(mortise_cluster_raft_log_bytes > 0) == 3")) {
-            Await.until(query, () -> givesData(query));
+                        "sum(mortise_cluster_role{role='active', MEMBERS}) == 1",
+                        "sum(mortise_cluster_role{role='passive', MEMBERS}) == 2",
+                        "count(mortise_cluster_tolerated_failures{MEMBERS} == 1) == 3",
+                        "count(mortise_cluster_lag_entries{MEMBERS} == 0) == 9",
+                        "count(mortise_cluster_elections_total{MEMBERS} > 0) == 3",
+                        "count(mortise_cluster_raft_log_bytes{MEMBERS} > 0) == 3",
+                        "sum(mortise_journal_groups{state='ready'}) == 1",
+                        "count(mortise_journal_stored_bytes) == 3")) {
+            String members = "instance=~'" + addresses(memberPorts, "|") + "'";
+            Await.until(query, () -> givesData(query.replace("MEMBERS", members)));
         }
     }
 

@@ -10,6 +10,7 @@ import static io.mortise.tests.cluster.StoreCluster.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,7 @@ class JournalGroupFaultsTest extends JournalFixture {
         first.await("unavailable");
         emptyCache();
         assertThat(read(node, "t")).isEqualTo(written);
+        assertThat(cluster.run("remote check")).contains("0 orphans").doesNotContain("group");
         cluster.run("topic config t --set write.path=members");
 
         assertThat(cluster.run("cluster remove --group 1")).contains("is removed");
@@ -122,6 +124,36 @@ class JournalGroupFaultsTest extends JournalFixture {
         node = cluster.startNode();
         assertThat(read(node, "t")).isEqualTo(kept);
         assertThat(read(node, "stored")).as("a pack of another place").isEqualTo(stored);
+    }
+
+    @Test
+    void aCopyOfAGroupGetsNoWritesAndASnapshotHidesNoLoss() throws Exception {
+        EmbeddedGroup copy = group(1, "");
+        first.close();
+        for (int id : EmbeddedCluster.NODES) {
+            ChildProcess.run(
+                    "cp -a '%s' '%s'".formatted(first.nodes.data(id), copy.nodes.data(id)));
+        }
+        copy.nodes.start();
+        awaitOwnAlarm(copy, "registered at other addresses");
+        first.start("ready");
+        writeTo(first, "newer");
+        emptyCache();
+        assertThat(read(node, "t")).isEqualTo(written);
+
+        copy.close();
+        first.close();
+        for (int id : EmbeddedCluster.NODES) {
+            first.nodes.loseDisk(id);
+            Files.move(copy.nodes.data(id), first.nodes.data(id));
+        }
+        first.await("unavailable");
+        first.start("ready");
+        while (first.writtenBytes() < 200_000) {
+            writeTo(first, "reused" + written.size() + "-");
+        }
+
+        assertThat(cluster.run("remote check")).contains("the group lacks the pack");
     }
 
     @Test

@@ -82,8 +82,7 @@ public enum Op {
     // Streams to journal nodes.
     JOURNAL_STATE(55, 11),
     PUT_PACK(56, 11),
-    READ_PACK(57, 11),
-    LEDGER_END(58, 11);
+    READ_PACK(57, 11);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class IngestService implements AppendService {
     private volatile @Nullable NodeLanes lanes;
     private volatile @Nullable NodeIntakes intakes;
+    private volatile @Nullable PackPlace groups;
+
+    /** Sets the place of the journal lanes. Call it before {@link #openBrokerNode}. */
+    public void useGroups(PackPlace place) {
+        groups = place;
+    }
 
     @Override
     public int order() {
@@ -49,7 +55,7 @@ public final class IngestService implements AppendService {
     @Override
     public void openBrokerNode(BrokerNode node) {
         if (hasRemote(node.core())) {
-            lanes = new NodeLanes(node);
+            lanes = new NodeLanes(node, groups);
         }
     }
 

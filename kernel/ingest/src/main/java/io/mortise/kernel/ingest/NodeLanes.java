@@ -34,10 +34,12 @@ final class NodeLanes {
     private final BrokerNode node;
     private final LaneContext context;
     private final PackWriter writer;
+    private final @Nullable PackPlace groups;
     private final AtomicLong clients = new AtomicLong();
     private volatile ClientAppends.@Nullable Lanes lanes;
 
-    NodeLanes(BrokerNode node) {
+    NodeLanes(BrokerNode node, @Nullable PackPlace groups) {
+        this.groups = groups;
         PluginEnvironment environment = node.core().environment();
         this.node = node;
         this.writer =
@@ -82,7 +84,7 @@ final class NodeLanes {
 
     private void open(NodeStream stream) {
         var store = new ConfirmedStore(writer, stream, context.scheduler());
-        PackPlace.OfGroups groups = node.core().services().find(PackPlace.OfGroups.class);
+
         var opened =
                 new ClientAppends.Lanes(
                         new Lane(context, WritePath.MEMBERS, null, stream::call),
@@ -91,11 +93,7 @@ final class NodeLanes {
                                 WritePath.STORE,
                                 new StorePlace(store, context),
                                 stream::call),
-                        new Lane(
-                                context,
-                                WritePath.JOURNAL,
-                                groups == null ? null : groups.place(),
-                                stream::call));
+                        new Lane(context, WritePath.JOURNAL, groups, stream::call));
         lanes = opened;
         stream.onClose(
                 () -> {

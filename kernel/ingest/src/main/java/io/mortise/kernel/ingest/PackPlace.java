@@ -9,10 +9,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Where a lane puts its packs, and at which pace. Thread-safe; no method blocks. */
 public interface PackPlace {
-    /** The service whose place is the journal groups. */
-    interface OfGroups {
-        PackPlace place();
-    }
 
     boolean isReady();
 

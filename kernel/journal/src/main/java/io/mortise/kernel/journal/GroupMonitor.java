@@ -42,13 +42,19 @@ final class GroupMonitor implements GroupPacks.Registry {
 
     /** Notes the report of a registered group, unless it comes from a deposed leader. */
     void reported(int group, GroupReport.Leader leader) {
-        reports.merge(
-                group,
-                new Timed<>(leader, clock.nanoTime()),
-                (old, next) -> isRecent(old) && old.value.term() > leader.term() ? old : next);
+        if (isDeposed(group, leader)) {
+            return;
+        }
+        reports.put(group, new Timed<>(leader, clock.nanoTime()));
         if (leader.takesPacks() && groups.isActive(group)) {
             readyNanos = clock.nanoTime();
         }
+    }
+
+    /** Returns true if a leader of a later term has reported recently. */
+    boolean isDeposed(int group, GroupReport.@Nullable Leader leader) {
+        GroupReport.Leader last = recent(reports, group);
+        return last != null && leader != null && last.term() > leader.term();
     }
 
     void refused(int group, String why) {
@@ -57,13 +63,9 @@ final class GroupMonitor implements GroupPacks.Registry {
         }
     }
 
-    private boolean isRecent(Timed<?> entry) {
-        return clock.nanoTime() - entry.nanos < STALE_NANOS;
-    }
-
     private <T> @Nullable T recent(Map<Integer, Timed<T>> entries, int group) {
         Timed<T> entry = entries.get(group);
-        return entry != null && isRecent(entry) ? entry.value : null;
+        return entry != null && clock.nanoTime() - entry.nanos < STALE_NANOS ? entry.value : null;
     }
 
     private long silentNanos(int group) {

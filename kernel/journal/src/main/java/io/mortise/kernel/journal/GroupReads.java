@@ -5,8 +5,6 @@ package io.mortise.kernel.journal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.journal.JournalFrames.LedgerEnd;
-import io.mortise.kernel.journal.JournalFrames.LedgerOffset;
 import io.mortise.kernel.journal.JournalFrames.ReadPack;
 import io.mortise.kernel.link.Request;
 import io.mortise.kernel.metadata.JournalGroup;
@@ -67,13 +65,7 @@ final class GroupReads implements GroupPacks {
         return ByteBufUtil.getBytes(found, 0, found.readableBytes(), false);
     }
 
-    @Override
-    public long endOf(int group, long epoch) throws IOException {
-        ByteBuf found = ask(group, new LedgerEnd(epoch));
-        return found == null ? 0 : LedgerOffset.read(found).offset();
-    }
-
-    /** Returns the first response, or null if what the request names is lost. */
+    /** Returns the first response, or null if the pack is lost. */
     private @Nullable ByteBuf ask(int group, Request request) throws IOException {
         JournalGroup known = groups.find(group);
         if (known != null && known.stage() == JournalGroup.Stage.REMOVED) {

@@ -51,7 +51,7 @@ record GroupRecord(int number, @Nullable String clusterId, int restoreMark) {
         if (stored != null && (journal == null || journal.group() != stored.number)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "the data directory belongs to journal group %d. Start it with 'roles: [journal]' and 'cluster.group: %<d', or use another directory"
+                    "the data directory belongs to journal group %d. Start it with 'roles: [journal]' and 'cluster.group: %<d', or use an empty one. If it was empty, cluster.peers lists the nodes of that group"
                             .formatted(stored.number));
         }
         if (stored == null && journal != null && !image.clusterId().isEmpty()) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -44,7 +45,8 @@ final class GroupRegistrar {
     GroupOrders answer(GroupReport report) {
         int number = report.group().number();
         try {
-            if (!changes(metadata.image(), report).isEmpty()) {
+            if (!changes(metadata.image(), report).isEmpty()
+                    && !monitor.isDeposed(number, report.leader())) {
                 Stages.join(metadata.change(image -> Metadata.Change.of(changes(image, report))));
                 LOG.info("Journal group {} has registered its nodes", number);
             }
@@ -86,6 +88,12 @@ final class GroupRegistrar {
         }
         if (known == null) {
             requireRoom(image, number);
+        } else if (Collections.disjoint(known.nodes(), leader.nodes())) {
+            // A copy of the group's disks has its identity, and would assign the same tokens.
+            throw refusal(
+                    number,
+                    "is registered at other addresses, so these nodes may be a copy. To move a"
+                        + " group, keep one old address in cluster.peers until the group is ready");
         }
         var wanted =
                 new JournalGroup(

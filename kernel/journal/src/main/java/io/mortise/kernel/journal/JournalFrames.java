@@ -72,24 +72,7 @@ final class JournalFrames {
         }
     }
 
-    /** Asks the leader for the committed end of a ledger. */
-    record LedgerEnd(long epoch) implements Request {
-        static LedgerEnd read(ByteBuf in) {
-            return new LedgerEnd(in.readLong());
-        }
-
-        @Override
-        public Op op() {
-            return Op.LEDGER_END;
-        }
-
-        @Override
-        public void write(ByteBuf out) {
-            out.writeLong(epoch);
-        }
-    }
-
-    /** The response to {@link PutPack} and {@link LedgerEnd}. */
+    /** The response to {@link PutPack}. */
     record LedgerOffset(long offset) implements Body {
         static LedgerOffset read(ByteBuf in) {
             return new LedgerOffset(in.readLong());

@@ -5,39 +5,31 @@ package io.mortise.kernel.journal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.admin.AdminCall;
-import io.mortise.kernel.admin.AdminHandler;
-import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.NodeJson;
-import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.PeerLink;
-import io.mortise.kernel.ingest.PackPlace;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
-import io.mortise.kernel.node.Alarms;
+import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.JournalRole;
 import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.node.RemoteService;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.settings.WritePath;
-import io.mortise.kernel.remote.TierService;
-import io.mortise.kernel.remote.service.ObjectStoreService;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Adds the parts of journal groups to a node, according to its role. */
-public final class JournalService implements JournalRole, PackPlace.OfGroups {
+/**
+ * Adds the parts of journal groups to a node, according to its role. It loads without the modules
+ * that it depends on, which an application may exclude.
+ */
+public final class JournalService implements JournalRole {
     private volatile @Nullable GroupLeadership leadership;
-    private volatile @Nullable GroupPuts puts;
 
     @Override
     public int order() {
@@ -91,119 +83,17 @@ public final class JournalService implements JournalRole, PackPlace.OfGroups {
 
     @Override
     public void activate(ActiveNode node) {
-        NodeCore core = node.core();
-        ClusterNode cluster = node.cluster();
-        if (cluster == null) {
-            addRoute(
-                    node,
-                    _ -> {
-                        throw AdminCall.invalid(
-                                "this broker is a single node: its mortise.yaml has no section"
-                                        + " 'cluster'");
-                    });
-            return;
-        }
-
-        KnownGroups groups = follow(core);
-        connectToGroups(core, groups, cluster.link());
-        var monitor = new GroupMonitor(groups, core.environment().clock());
-        TierService tiering = store(core).tiering();
-        if (tiering != null) {
-            tiering.packAdmission().useGroups(monitor);
-        }
-        Drains drains =
-                core.closings().add(new Drains(node, groups, monitor, tiering), Drains::close);
-        addRoute(node, drains::begin);
-        cluster.groups().describeWith(group -> monitor.describe(group, drains.problem()));
-        var registrar = new GroupRegistrar(core, monitor);
-        cluster.link()
-                .serve(
-                        FrameKind.JOURNAL,
-                        report ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                NodeJson.encode(
-                                                        registrar.answer(
-                                                                NodeJson.decode(
-                                                                        report,
-                                                                        GroupReport.class))),
-                                        core.environment().scheduler()::execute));
-        watch(node, groups, monitor);
-    }
-
-    private static void addRoute(ActiveNode node, AdminHandler handler) {
-        node.admin()
-                .route("DELETE", "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), handler);
-    }
-
-    private static void watch(ActiveNode node, KnownGroups groups, GroupMonitor monitor) {
-        Alarms alarms = node.core().alarms();
-        alarms.add(AlarmKind.GROUP_UNAVAILABLE, monitor::unavailableAlarms);
-        alarms.add(AlarmKind.GROUP_FULL, monitor::fullAlarms);
-        alarms.add(
-                AlarmKind.WRITE_FALLBACK,
-                () ->
-                        monitor.isWithoutGroup()
-                                        && node.topics().all().stream()
-                                                .anyMatch(
-                                                        it -> WritePath.of(it) == WritePath.JOURNAL)
-                                ? Stream.of(
-                                        "no journal group takes writes, so topics with"
-                                            + " write.path=journal are written through the members"
-                                            + " at a limited rate")
-                                : Stream.empty());
-        for (String state : GroupMonitor.STATES) {
-            node.core()
-                    .environment()
-                    .metrics()
-                    .kernel()
-                    .gauge(
-                            "mortise_journal_groups",
-                            "Journal groups in a state",
-                            () ->
-                                    groups.present().stream()
-                                            .map(monitor::state)
-                                            .filter(state::equals)
-                                            .count(),
-                            "state",
-                            state);
+        if (node.core().services().find(RemoteService.class) != null) {
+            GroupUse.activate(node);
         }
     }
 
     @Override
     public void openBrokerNode(BrokerNode node) {
-        NodeCore core = node.core();
-        KnownGroups groups = follow(core);
-        puts =
-                new GroupPuts(
-                        groups,
-                        connectToGroups(core, groups, node.peers()),
-                        store(core).access(),
-                        core.environment().clock());
-    }
-
-    @Override
-    public PackPlace place() {
-        return requireNonNull(puts);
-    }
-
-    private static ObjectStoreService store(NodeCore node) {
-        return requireNonNull(node.services().find(ObjectStoreService.class));
-    }
-
-    private static KnownGroups follow(NodeCore node) {
-        return node.closings()
-                .add(new KnownGroups(node.environment().metadata()), KnownGroups::close);
-    }
-
-    private static GroupConnections connectToGroups(
-            NodeCore node, KnownGroups groups, PeerLink peers) {
-        GroupConnections connections =
-                node.closings()
-                        .add(
-                                new GroupConnections(groups, peers, node.environment().scheduler()),
-                                GroupConnections::close);
-        store(node).access().useGroups(new GroupReads(groups, connections));
-        return connections;
+        NodeServices services = node.core().services();
+        if (services.find(RemoteService.class) != null
+                && services.find(AppendService.class) != null) {
+            GroupUse.openBrokerNode(node);
+        }
     }
 }

@@ -147,12 +147,6 @@ final class Ledgers {
         return logs.find(ledger.logId(0));
     }
 
-    /** Returns the offset up to which this node has the committed chunks of an epoch. */
-    long end(long epoch) {
-        Partition log = log(epoch);
-        return log == null ? 0 : log.highWatermark();
-    }
-
     /**
      * Returns a range of a pack, or null if this node has not all its chunks. The result is shorter
      * if the offsets belong to other packs, as after a return to a snapshot. Blocks.

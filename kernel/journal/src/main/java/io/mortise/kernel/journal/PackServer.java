@@ -6,8 +6,6 @@ package io.mortise.kernel.journal;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
-import io.mortise.kernel.journal.JournalFrames.LedgerEnd;
-import io.mortise.kernel.journal.JournalFrames.LedgerOffset;
 import io.mortise.kernel.journal.JournalFrames.NodeState;
 import io.mortise.kernel.journal.JournalFrames.PutPack;
 import io.mortise.kernel.journal.JournalFrames.ReadPack;
@@ -34,7 +32,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Serves the streams of broker nodes and of the active node on a journal node. Its state is
@@ -131,11 +128,11 @@ final class PackServer implements AutoCloseable {
         stream.on(
                 Op.READ_PACK,
                 ReadPack::read,
-                (range, reply) -> inBackground(reply, () -> read(range)));
-        stream.on(
-                Op.LEDGER_END,
-                LedgerEnd::read,
-                (request, reply) -> inBackground(reply, () -> end(request.epoch())));
+                (range, reply) ->
+                        reply.sendWhenDone(
+                                CompletableFuture.supplyAsync(
+                                        () -> read(range), scheduler::execute)));
+
         channel.config().setAutoRead(true);
     }
 
@@ -151,10 +148,6 @@ final class PackServer implements AutoCloseable {
         } else {
             appends.put(pack, reply);
         }
-    }
-
-    private void inBackground(Reply reply, Supplier<Body> task) {
-        reply.sendWhenDone(CompletableFuture.supplyAsync(task, scheduler::execute));
     }
 
     /**
@@ -177,13 +170,6 @@ final class PackServer implements AutoCloseable {
         }
         readBytes.add(found.readableBytes());
         return new Encoded(Op.RESPONSE, found);
-    }
-
-    private Body end(long epoch) {
-        if (!leadership.isLeading() || !cluster.replicator().awaitLease()) {
-            throw new RefusedException(Reason.OFFSET_OUT_OF_RANGE, "it is not the leader");
-        }
-        return new LedgerOffset(ledgers.end(epoch));
     }
 
     @Override

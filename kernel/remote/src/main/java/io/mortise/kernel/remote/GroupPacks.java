@@ -7,7 +7,7 @@ import io.mortise.kernel.record.PackId;
 
 import java.io.IOException;
 
-/** Reads the packs of journal groups. Thread-safe; the methods block. */
+/** Reads the packs of journal groups. Thread-safe; a read blocks. */
 public interface GroupPacks {
     /** The groups as the active node knows them. Thread-safe; no method blocks. */
     interface Registry {
@@ -25,7 +25,4 @@ public interface GroupPacks {
      * @throws IOException if the group does not tell whether it has the pack
      */
     byte[] read(PackId pack, int position, int length) throws IOException;
-
-    /** Returns the token below which a group has all packs of an epoch. */
-    long endOf(int group, long epoch) throws IOException;
 }

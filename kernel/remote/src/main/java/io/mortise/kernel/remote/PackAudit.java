@@ -6,9 +6,7 @@ import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.record.PackId;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,12 +37,10 @@ record PackAudit(TierEnvironment environment) {
      * The result of an audit.
      *
      * @param missing describes the first records whose pack is missing, and of which there is no
-     *     copy
+     *     copy, and the groups that cannot be read
      * @param usesStore true if a stub names a pack in the store, and not only packs of groups
      */
     record Findings(List<String> missing, boolean usesStore) {}
-
-    private record Ledger(int group, long epoch) {}
 
     Findings run() throws IOException {
         // The ends come first, because each stub follows its pack.
@@ -54,43 +50,29 @@ record PackAudit(TierEnvironment environment) {
         if (!ends.isEmpty()) {
             environment.access().store().list(StoreKeys.PACKS, packs::add);
         }
-        Map<Ledger, Long> ledgerEnds = new HashMap<>();
+        var groups = new GroupPackCheck(environment.access());
         var usesStore = new AtomicBoolean();
         List<String> missing = new ArrayList<>();
         for (var log : ends.entrySet()) {
             List<TieredLog.StoredStub> stubs = new ArrayList<>();
-            try {
-                log.getKey()
-                        .forEachStub(
-                                log.getValue(),
-                                it -> {
-                                    PackId pack = it.stub().pack();
-                                    usesStore.compareAndSet(false, pack.isInStore());
-                                    if (pack.isInStore()
-                                            ? !packs.contains(StoreKeys.ofPack(pack))
-                                            : pack.token()
-                                                    >= ledgerEnds.computeIfAbsent(
-                                                            new Ledger(pack.place(), pack.epoch()),
-                                                            this::endOf)) {
-                                        stubs.add(it);
-                                    }
-                                });
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
-            }
+            log.getKey()
+                    .forEachStub(
+                            log.getValue(),
+                            it -> {
+                                PackId pack = it.stub().pack();
+                                usesStore.compareAndSet(false, pack.isInStore());
+                                if (pack.isInStore()
+                                        ? !packs.contains(StoreKeys.ofPack(pack))
+                                        : groups.isLost(it.stub())) {
+                                    stubs.add(it);
+                                }
+                            });
             if (!stubs.isEmpty()) {
                 describe(log.getKey(), stubs, missing);
             }
         }
+        missing.addAll(groups.failures());
         return new Findings(missing, usesStore.get());
-    }
-
-    private long endOf(Ledger ledger) {
-        try {
-            return environment.access().groups().endOf(ledger.group, ledger.epoch);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private void describe(TieredLog log, List<TieredLog.StoredStub> stubs, List<String> missing)

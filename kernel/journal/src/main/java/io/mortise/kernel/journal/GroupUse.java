@@ -1,0 +1,144 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.journal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.AdminHandler;
+import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.PeerLink;
+import io.mortise.kernel.ingest.IngestService;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.Alarms;
+import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.partition.settings.WritePath;
+import io.mortise.kernel.remote.TierService;
+import io.mortise.kernel.remote.service.ObjectStoreService;
+import io.mortise.spi.security.Operation;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Starts the parts with which the active node and the broker nodes use journal groups. */
+final class GroupUse {
+    private GroupUse() {}
+
+    static void activate(ActiveNode node) {
+        NodeCore core = node.core();
+        ClusterNode cluster = node.cluster();
+        if (cluster == null) {
+            addRoute(
+                    node,
+                    _ -> {
+                        throw AdminCall.invalid(
+                                "this broker is a single node: its mortise.yaml has no section"
+                                        + " 'cluster'");
+                    });
+            return;
+        }
+
+        KnownGroups groups = follow(core);
+        connectToGroups(core, groups, cluster.link());
+        var monitor = new GroupMonitor(groups, core.environment().clock());
+        TierService tiering = store(core).tiering();
+        if (tiering != null) {
+            tiering.packAdmission().useGroups(monitor);
+        }
+        Drains drains =
+                core.closings().add(new Drains(node, groups, monitor, tiering), Drains::close);
+        addRoute(node, drains::begin);
+        cluster.groups().describeWith(group -> monitor.describe(group, drains.problem()));
+        var registrar = new GroupRegistrar(core, monitor);
+        cluster.link()
+                .serve(
+                        FrameKind.JOURNAL,
+                        report ->
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                NodeJson.encode(
+                                                        registrar.answer(
+                                                                NodeJson.decode(
+                                                                        report,
+                                                                        GroupReport.class))),
+                                        core.environment().scheduler()::execute));
+        watch(node, groups, monitor);
+    }
+
+    private static void addRoute(ActiveNode node, AdminHandler handler) {
+        node.admin()
+                .route("DELETE", "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), handler);
+    }
+
+    private static void watch(ActiveNode node, KnownGroups groups, GroupMonitor monitor) {
+        Alarms alarms = node.core().alarms();
+        alarms.add(AlarmKind.GROUP_UNAVAILABLE, monitor::unavailableAlarms);
+        alarms.add(AlarmKind.GROUP_FULL, monitor::fullAlarms);
+        alarms.add(
+                AlarmKind.WRITE_FALLBACK,
+                () ->
+                        monitor.isWithoutGroup()
+                                        && node.topics().all().stream()
+                                                .anyMatch(
+                                                        it -> WritePath.of(it) == WritePath.JOURNAL)
+                                ? Stream.of(
+                                        "no journal group takes writes, so topics with"
+                                            + " write.path=journal are written through the members"
+                                            + " at a limited rate")
+                                : Stream.empty());
+        for (String state : GroupMonitor.STATES) {
+            node.core()
+                    .environment()
+                    .metrics()
+                    .kernel()
+                    .gauge(
+                            "mortise_journal_groups",
+                            "Journal groups in a state",
+                            () ->
+                                    groups.present().stream()
+                                            .map(monitor::state)
+                                            .filter(state::equals)
+                                            .count(),
+                            "state",
+                            state);
+        }
+    }
+
+    static void openBrokerNode(BrokerNode node) {
+        NodeCore core = node.core();
+        KnownGroups groups = follow(core);
+        var puts =
+                new GroupPuts(
+                        groups,
+                        connectToGroups(core, groups, node.peers()),
+                        store(core).access(),
+                        core.environment().clock());
+        requireNonNull(core.services().find(IngestService.class)).useGroups(puts);
+    }
+
+    private static ObjectStoreService store(NodeCore node) {
+        return requireNonNull(node.services().find(ObjectStoreService.class));
+    }
+
+    private static KnownGroups follow(NodeCore node) {
+        return node.closings()
+                .add(new KnownGroups(node.environment().metadata()), KnownGroups::close);
+    }
+
+    private static GroupConnections connectToGroups(
+            NodeCore node, KnownGroups groups, PeerLink peers) {
+        GroupConnections connections =
+                node.closings()
+                        .add(
+                                new GroupConnections(groups, peers, node.environment().scheduler()),
+                                GroupConnections::close);
+        store(node).access().useGroups(new GroupReads(groups, connections));
+        return connections;
+    }
+}

@@ -70,7 +70,8 @@ final class ClusterRemoveCommand extends BrokerCommand {
     private void removeGroup(ControlClient broker, int id) {
         broker.delete("/cluster/groups/" + id + (force ? "?force=true" : ""));
         String shown = "";
-        for (JsonNode status; (status = find(broker, "groups", id)) != null; ) {
+        for (JsonNode status;
+                !text(status = askForGroup(broker, id), "state").equals("removed"); ) {
             if (status.hasNonNull("reason") && !text(status, "reason").equals(shown)) {
                 shown = text(status, "reason");
                 out().println("the drain waits: " + shown);
@@ -86,6 +87,18 @@ final class ClusterRemoveCommand extends BrokerCommand {
                                         ? ". The audit log names any records that were given up"
                                         : ""));
         out().flush();
+    }
+
+    /** Only the active node answers. Returns a missing node while none does. */
+    private static JsonNode askForGroup(ControlClient broker, int id) {
+        try {
+            return broker.get("/cluster/groups/" + id);
+        } catch (CommandFailure failed) {
+            if (failed.status() >= 400 && failed.status() <= 404) {
+                throw failed;
+            }
+            return MissingNode.getInstance();
+        }
     }
 
     private void removeNode(ControlClient broker, int id) {
@@ -105,7 +118,7 @@ final class ClusterRemoveCommand extends BrokerCommand {
             }
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (own ? !hasExited() : find(broker, "members", id) != null) {
+        while (own ? !hasExited() : isListed(broker, id)) {
             if (System.nanoTime() - deadline > 0) {
                 throw CommandFailure.refused(
                         "node " + id + " is still leaving; see 'mortise cluster status'");
@@ -121,20 +134,15 @@ final class ClusterRemoveCommand extends BrokerCommand {
         return Files.exists(directory().resolve("cluster/removed"));
     }
 
-    /**
-     * Returns a member or a group, null if it is not listed, or a missing node if that is unknown.
-     */
-    private static @Nullable JsonNode find(ControlClient broker, String list, int id) {
+    private static boolean isListed(ControlClient broker, int id) {
         try {
             return broker.get("/cluster")
                     .path("replication")
-                    .path(list)
+                    .path("members")
                     .valueStream()
-                    .filter(it -> it.path("id").asInt() == id)
-                    .findAny()
-                    .orElse(null);
+                    .anyMatch(it -> it.path("id").asInt() == id);
         } catch (CommandFailure reopening) {
-            return MissingNode.getInstance();
+            return true;
         }
     }
 }

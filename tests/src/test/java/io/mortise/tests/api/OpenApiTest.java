@@ -142,6 +142,7 @@ class OpenApiTest {
             cluster.awaitInSync();
             check(cluster, "GET", "/cluster");
             return List.of(
+                    check(cluster, "GET", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
         }

@@ -42,6 +42,7 @@ class JournalGroupFaultsTest extends JournalFixture {
         Await.until("another leader", () -> first.status().path("leader").asInt(leader) != leader);
         first.await("ready");
         writeTo(first, "successor");
+        emptyCache();
 
         first.close();
         write("inline", 20);
@@ -175,6 +176,27 @@ class JournalGroupFaultsTest extends JournalFixture {
                 });
 
         assertThat(first.status().path("bytes").asLong()).isGreaterThanOrEqualTo(earlier);
+    }
+
+    @Test
+    void aRecoveredClusterReadsItsGroupAgain() throws Exception {
+        EmbeddedCluster members = cluster.members;
+        cluster.stopNodes();
+        int survivor = members.awaitActive();
+        for (int id : EmbeddedCluster.NODES) {
+            if (id != survivor) {
+                members.loseDisk(id);
+            }
+        }
+        members.stop(survivor);
+
+        assertThat(members.member(survivor).recover(true)).contains("keep those groups");
+
+        members.start();
+        first.await("ready");
+        node = cluster.startNode();
+        writeTo(first, "later");
+        assertThat(read(node, "t")).isEqualTo(written);
     }
 
     @Test

@@ -123,7 +123,8 @@ class JournalGroupTest extends JournalFixture {
                                     .contains("has an open transaction"));
             assertThat(removal).isNotDone();
             open.commitTransaction();
-            assertThat(removal.get()).contains("journal group 1 is removed");
+            assertThat(removal.get())
+                    .contains("has an open transaction", "journal group 1 is removed");
         }
 
         for (int id : EmbeddedCluster.NODES) {

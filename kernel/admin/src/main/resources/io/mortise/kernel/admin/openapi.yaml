@@ -2048,20 +2048,7 @@ paths:
                       groups:
                         type: array
                         description: The journal groups. Their figures are null on a passive member, and while a group has no leader
-                        items:
-                          type: object
-                          properties:
-                            id: {type: integer}
-                            state: {type: [string, 'null'], x-extensible-enum: [ready, full, unavailable, draining]}
-                            leader: {type: [integer, 'null']}
-                            bytes: {type: [integer, 'null'], format: int64, description: 'The size of its packs, of which each node has a copy'}
-                            writtenBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that its leader has taken since its election}
-                            reason: {type: [string, 'null'], description: 'Why it is not ready, or why its drain does not proceed'}
-                            members:
-                              type: array
-                              items:
-                                type: object
-                                properties: {id: {type: integer}, address: {type: string}, inSync: {type: [boolean, 'null']}}
+                        items: {$ref: '#/components/schemas/JournalGroup'}
                       warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -2087,11 +2074,23 @@ paths:
 
   /cluster/groups/{id}:
     parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: getJournalGroup
+      tags: [broker]
+      summary: Describe a journal group as the active node sees it, also after its removal
+      description: Needs `describe` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JournalGroup'}
+        default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: removeJournalGroup
       tags: [broker]
       summary: Begin to drain and remove a journal group
-      description: Needs `alter` on the cluster resource `broker`. The drain has ended when `GET /cluster` no longer lists the group.
+      description: Needs `alter` on the cluster resource `broker`. The drain has ended when `GET` reports the state `removed`.
       parameters:
         - {name: force, in: query, schema: {type: boolean, default: false}, description: 'For a group without a leader: gives up the records that none of its running nodes has'}
       responses:
@@ -2623,6 +2622,20 @@ components:
     ConnectorTest: {description: The test result, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
+    JournalGroup:
+      type: object
+      properties:
+        id: {type: integer}
+        state: {type: [string, 'null'], x-extensible-enum: [ready, full, unavailable, draining, removed]}
+        leader: {type: [integer, 'null']}
+        bytes: {type: [integer, 'null'], format: int64, description: 'The size of its packs, of which each node has a copy'}
+        writtenBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that its leader has taken since its election}
+        reason: {type: [string, 'null'], description: 'Why it is not ready, or why its drain does not proceed'}
+        members:
+          type: array
+          items:
+            type: object
+            properties: {id: {type: integer}, address: {type: string}, inSync: {type: [boolean, 'null']}}
     UsersFileWarning: {type: string, description: Present if users.yaml will undo the change at the next start}
     Refusal:
       type: object

@@ -16,6 +16,7 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.SmallFile;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
@@ -115,7 +116,11 @@ final class ClusterRecovery {
             applyRaftLog();
         }
         try (DataDirectory directory = lock()) {
-            leaveGroup();
+            if (leaveGroup()) {
+                description +=
+                        ". Its journal groups may have the only copy of recent records, which only"
+                                + " a cluster can read, so keep those groups";
+            }
             directory.setMember(false);
             ClusterFolder.setAside(files);
             marker.delete();
@@ -201,7 +206,8 @@ final class ClusterRecovery {
         }
     }
 
-    private void leaveGroup() throws IOException {
+    /** Returns true if the cluster has journal groups. */
+    private boolean leaveGroup() throws IOException {
         int epoch =
                 new EpochFloor(files.below("partitions"))
                         .reserveAtLeast(Math.toIntExact(last.term() + RestoreMark.EPOCH_MARGIN));
@@ -218,6 +224,7 @@ final class ClusterRecovery {
                             })
                     .toCompletableFuture()
                     .join();
+            return !JournalGroup.present(metadata.image()).isEmpty();
         }
     }
 

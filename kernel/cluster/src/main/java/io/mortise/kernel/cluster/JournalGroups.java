@@ -19,7 +19,8 @@ public final class JournalGroups {
      * A group's last report. Only the active node has reports; on other nodes, the nullable
      * components are null unless the group is draining.
      *
-     * @param state {@code ready}, {@code full}, {@code unavailable} or {@code draining}
+     * @param state {@code ready}, {@code full}, {@code unavailable}, {@code draining} or {@code
+     *     removed}
      * @param leader the id of its leader, or null if it has none
      * @param bytes the size of its packs, of which each node has a copy
      * @param writtenBytes the size of the packs that its leader has taken since its election

@@ -4,6 +4,7 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.cluster.JournalGroups;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -74,28 +75,41 @@ final class Drains implements AutoCloseable {
         this.ticking = node.core().environment().scheduler().repeat(this::tick, TICK_NANOS);
     }
 
-    /** Returns why the last cycle has not ended the drains, or null. */
-    @Nullable String problem() {
-        return problem;
+    JournalGroups.Status describe(JournalGroup group) {
+        return monitor.describe(group, problem);
+    }
+
+    /** Handles {@code GET /cluster/groups/{id}}, which also knows the removed groups. */
+    Object status(AdminCall call) {
+        return describe(require(metadata.image(), number(call)));
     }
 
     /** Handles {@code DELETE /cluster/groups/{id}}, and does not wait for the drain. Blocks. */
     Object begin(AdminCall call) {
         boolean force = call.query("force").flag("force");
-        String text = call.variable("id");
-        if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
-            throw AdminCall.invalid("'" + text + "' is not the number of a journal group");
-        }
-        int id = Integer.parseInt(text);
+        int id = number(call);
         JournalGroup.Stage stage = Stages.join(metadata.change(image -> decide(image, id, force)));
         return Map.of("id", id, "removed", stage == JournalGroup.Stage.REMOVED);
     }
 
-    private Metadata.Change<JournalGroup.Stage> decide(MetadataImage image, int id, boolean force) {
+    private static int number(AdminCall call) {
+        String text = call.variable("id");
+        if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
+            throw AdminCall.invalid("'" + text + "' is not the number of a journal group");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static JournalGroup require(MetadataImage image, int id) {
         JournalGroup group = JournalGroup.find(image, id);
         if (group == null) {
             throw new RefusedException(Reason.UNKNOWN_RESOURCE, "there is no journal group " + id);
         }
+        return group;
+    }
+
+    private Metadata.Change<JournalGroup.Stage> decide(MetadataImage image, int id, boolean force) {
+        JournalGroup group = require(image, id);
         JournalGroup.Stage next =
                 force ? JournalGroup.Stage.ABANDONED : JournalGroup.Stage.DRAINING;
         if (group.stage().compareTo(next) >= 0) {

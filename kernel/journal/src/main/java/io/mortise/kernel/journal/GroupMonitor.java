@@ -115,6 +115,10 @@ final class GroupMonitor implements GroupPacks.Registry {
      * @param drainProblem why drains do not proceed, or null
      */
     JournalGroups.Status describe(JournalGroup group, @Nullable String drainProblem) {
+        if (group.stage() == JournalGroup.Stage.REMOVED) {
+            return new JournalGroups.Status(
+                    group.id(), "removed", null, null, null, null, List.of());
+        }
         GroupReport.Leader leader = recent(reports, group.id());
         String reason =
                 !group.isActive() && drainProblem != null

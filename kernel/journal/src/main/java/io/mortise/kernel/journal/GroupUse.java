@@ -34,13 +34,13 @@ final class GroupUse {
         NodeCore core = node.core();
         ClusterNode cluster = node.cluster();
         if (cluster == null) {
-            addRoute(
-                    node,
+            AdminHandler refusal =
                     _ -> {
                         throw AdminCall.invalid(
                                 "this broker is a single node: its mortise.yaml has no section"
                                         + " 'cluster'");
-                    });
+                    };
+            addRoutes(node, refusal, refusal);
             return;
         }
 
@@ -53,8 +53,8 @@ final class GroupUse {
         }
         Drains drains =
                 core.closings().add(new Drains(node, groups, monitor, tiering), Drains::close);
-        addRoute(node, drains::begin);
-        cluster.groups().describeWith(group -> monitor.describe(group, drains.problem()));
+        addRoutes(node, drains::status, drains::begin);
+        cluster.groups().describeWith(drains::describe);
         var registrar = new GroupRegistrar(core, monitor);
         cluster.link()
                 .serve(
@@ -71,9 +71,11 @@ final class GroupUse {
         watch(node, groups, monitor);
     }
 
-    private static void addRoute(ActiveNode node, AdminHandler handler) {
+    private static void addRoutes(ActiveNode node, AdminHandler status, AdminHandler removal) {
         node.admin()
-                .route("DELETE", "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), handler);
+                .route("GET", "/cluster/groups/{id}", Right.toBroker(Operation.DESCRIBE), status);
+        node.admin()
+                .route("DELETE", "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), removal);
     }
 
     private static void watch(ActiveNode node, KnownGroups groups, GroupMonitor monitor) {

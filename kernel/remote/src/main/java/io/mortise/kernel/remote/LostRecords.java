@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.remote;
 
-import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.record.PackId;
 
 import org.slf4j.Logger;
@@ -10,6 +9,8 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /** The records that one cycle gives up at the request of an operator. Thread-safe. */
@@ -21,6 +22,15 @@ public final class LostRecords {
     record Range(long from, long to) {}
 
     private final List<String> listed = new ArrayList<>();
+
+    /** The ranges of one log that are not listed. */
+    private record Rest(long records, long from, long to) {
+        Rest plus(Rest later) {
+            return new Rest(records + later.records, from, later.to);
+        }
+    }
+
+    private final Map<String, Rest> unlisted = new TreeMap<>();
     private final IntPredicate places;
     private long records;
 
@@ -39,7 +49,7 @@ public final class LostRecords {
     }
 
     /** Notes ascending ranges whose loss is committed. */
-    synchronized void add(TieredLog log, List<Range> ranges) {
+    synchronized void add(String log, List<Range> ranges) {
         List<Range> merged = new ArrayList<>();
         for (Range range : ranges) {
             boolean adjacent = !merged.isEmpty() && merged.getLast().to == range.from;
@@ -51,6 +61,9 @@ public final class LostRecords {
             records += range.to - range.from;
             if (listed.size() < MAX_LISTED) {
                 listed.add(text);
+            } else {
+                unlisted.merge(
+                        log, new Rest(range.to - range.from, range.from, range.to), Rest::plus);
             }
         }
     }
@@ -59,8 +72,16 @@ public final class LostRecords {
         return records;
     }
 
-    /** Describes the first ranges. The broker's log has all. */
+    /**
+     * Describes the first ranges, and sums up the others for each log. The broker's log has all.
+     */
     public synchronized List<String> ranges() {
-        return List.copyOf(listed);
+        List<String> all = new ArrayList<>(listed);
+        unlisted.forEach(
+                (log, rest) ->
+                        all.add(
+                                "%s: %d further records from offset %d to %d"
+                                        .formatted(log, rest.records, rest.from, rest.to - 1)));
+        return all;
     }
 }

@@ -416,7 +416,7 @@ final class PartitionTask {
                                         .thenRun(
                                                 () -> {
                                                     if (lost != null) {
-                                                        lost.add(log, result.lost());
+                                                        lost.add(log.toString(), result.lost());
                                                     }
                                                 }))
                 .whenComplete(

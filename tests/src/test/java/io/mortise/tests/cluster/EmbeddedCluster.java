@@ -238,7 +238,9 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Stops a node and takes its data directory away, whose new path is returned. */
     Path loseDisk(int id) throws IOException {
-        stop(id);
+        if (running.containsKey(id)) {
+            stop(id);
+        }
         return Files.move(data(id), Files.createTempDirectory(folder, "lost").resolve("data"));
     }
 

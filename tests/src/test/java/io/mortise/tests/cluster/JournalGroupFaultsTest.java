@@ -160,8 +160,7 @@ class JournalGroupFaultsTest extends JournalFixture {
     @Test
     void aGroupKeepsItsPacksForADayAfterAllMembersHaveStopped() throws Exception {
         long earlier = first.awaitBytes();
-        cluster.stopNodes();
-        cluster.members.close();
+        stopMembers();
         cluster.members.start();
         node = cluster.startNode();
         first.await("ready");
@@ -181,14 +180,12 @@ class JournalGroupFaultsTest extends JournalFixture {
     @Test
     void aRecoveredClusterReadsItsGroupAgain() throws Exception {
         EmbeddedCluster members = cluster.members;
-        cluster.stopNodes();
-        int survivor = members.awaitActive();
+        int survivor = stopMembers();
         for (int id : EmbeddedCluster.NODES) {
             if (id != survivor) {
                 members.loseDisk(id);
             }
         }
-        members.stop(survivor);
 
         assertThat(members.member(survivor).recover(true)).contains("keep those groups");
 
@@ -205,7 +202,7 @@ class JournalGroupFaultsTest extends JournalFixture {
         List<String> backedUp = List.copyOf(written);
         writeTo(first, "unsaved");
 
-        cluster.stopNodes();
+        stopMembers();
         for (int id : EmbeddedCluster.NODES) {
             cluster.members.loseDisk(id);
         }
@@ -226,5 +223,18 @@ class JournalGroupFaultsTest extends JournalFixture {
         assertThat(first.nodes.command(first.nodes.awaitActive(), "status"))
                 .as("ledgers")
                 .containsPattern("topics +[1-9]");
+    }
+
+    /** Returns the active node. It stops last, because a successor would upload the records. */
+    private int stopMembers() throws Exception {
+        cluster.stopNodes();
+        int active = cluster.members.awaitActive();
+        for (int id : EmbeddedCluster.NODES) {
+            if (id != active) {
+                cluster.members.stop(id);
+            }
+        }
+        cluster.members.stop(active);
+        return active;
     }
 }

@@ -20,17 +20,6 @@ abstract class OperatorJournalCases {
     private static final String BUDGETS = "/apis/policy/v1/namespaces/iot/poddisruptionbudgets/";
     private static final String CLUSTERS =
             "/apis/mortise.io/v1alpha1/namespaces/iot/mortiseclusters/";
-    private static final String RESOURCE =
-"""
-apiVersion: mortise.io/v1alpha1
-kind: MortiseCluster
-metadata: {name: %s}
-spec:
-  image: {repository: mortise, tag: '1'}
-  listeners: {admin: {port: %d}}
-  config: {remoteStorage: {store: s3}}
-  journal: %s
-""";
 
     private final ApiServer api;
     private final InstalledOperator operator;
@@ -130,9 +119,19 @@ spec:
     }
 
     private void create(String name, int adminPort, String journal) throws Exception {
-        api.create(
-                CLUSTERS + "?fieldValidation=Strict",
-                Helm.YAML.readTree(RESOURCE.formatted(name, adminPort, journal)).toString());
+        String resource =
+"""
+apiVersion: mortise.io/v1alpha1
+kind: MortiseCluster
+metadata: {name: %s}
+spec:
+  image: {repository: mortise, tag: '1'}
+  listeners: {admin: {port: %d}}
+  config: {remoteStorage: {store: s3}}
+  journal: %s
+"""
+                        .formatted(name, adminPort, journal);
+        api.create(CLUSTERS + "?fieldValidation=Strict", Helm.YAML.readTree(resource).toString());
         await(name, "Accepted", "True");
     }
 

@@ -15,14 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Answers the operator as three members in sync do, with the journal groups that a test sets. */
 final class ScriptedMembers implements AutoCloseable {
-    private static final String STATUS =
-"""
-{replication: {active: 0, groups: [%s], members: [
-  {id: 0, membership: voter, inSync: true},
-  {id: 1, membership: voter, inSync: true},
-  {id: 2, membership: voter, inSync: true}]}}
-""";
-
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final HttpServer server;
     private volatile String groups = "";
@@ -52,11 +44,22 @@ final class ScriptedMembers implements AutoCloseable {
         return changes;
     }
 
+    private String status() {
+        return
+"""
+{replication: {active: 0, groups: [%s], members: [
+  {id: 0, membership: voter, inSync: true},
+  {id: 1, membership: voter, inSync: true},
+  {id: 2, membership: voter, inSync: true}]}}
+"""
+                .formatted(groups);
+    }
+
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             String body = "{}";
             if (exchange.getRequestMethod().equals("GET")) {
-                body = Helm.YAML.readTree(STATUS.formatted(groups)).toString();
+                body = Helm.YAML.readTree(status()).toString();
             } else {
                 changes.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             }

@@ -9,6 +9,10 @@ import org.osgi.annotation.versioning.ProviderType;
  * Publishes messages for one client that has no {@link Session}. All methods must be called on the
  * event loop with which the publisher was opened. Callbacks run on that loop, never before the
  * method returns.
+ *
+ * <p>While the tenant is at its quota of stored bytes, messages are refused with {@code
+ * QUOTA_EXCEEDED}, unless the principal is {@linkplain io.mortise.spi.security.Principal#ofBroker
+ * the broker}.
  */
 @ProviderType
 public interface Publisher extends AutoCloseable {
@@ -30,6 +34,15 @@ public interface Publisher extends AutoCloseable {
      * rules for those. Never use it for an address that a client chose.
      */
     void publishAuthorized(Message message, PublishCallback callback);
+
+    /**
+     * Makes this publisher accept messages at the quota of stored bytes. This is for a protocol
+     * that calls {@link ClientQuota#checkStorage} when a message arrives, and must not have it
+     * refused afterwards, for example because it belongs to a transaction.
+     */
+    default void skipStorageCheck() {
+        // Default for a broker without quotas.
+    }
 
     /**
      * Returns true if the publisher can accept more messages, and false to signal backpressure. The

@@ -13,6 +13,9 @@ import java.util.List;
  * A session that is attached to a connection. All methods must be called on the session's event
  * loop. Callbacks run on that loop, never before the method returns. An operation that a callback
  * confirms is durable if the session or the message requires durability.
+ *
+ * <p>Publishes are refused at the tenant's quota of stored bytes, as those of a {@link Publisher}
+ * are. Deletions of retained messages and wills are exempt.
  */
 @ProviderType
 public interface Session {

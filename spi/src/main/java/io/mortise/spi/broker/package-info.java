@@ -5,7 +5,7 @@
  * partitions and sessions. This package uses Netty's buffers, but not its channels.
  */
 @NullMarked
-@Version("0.2.10")
+@Version("0.2.11")
 @Export
 package io.mortise.spi.broker;
 

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.ClientQuota;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.login.QuickPasswords;
 
 import java.nio.file.Path;
@@ -49,6 +52,24 @@ record LimitedTenant(Account account) {
                 200,
                 "PATCH /tenants/" + account.tenant(),
                 "{'quotas': {'%s': %s}}".formatted(quota, limit));
+    }
+
+    /** Sets a rate or the quota of stored bytes, and waits until clients are subject to it. */
+    void limitMessages(EmbeddedBroker broker, String quota, long limit) {
+        limit(broker, quota, limit);
+        try (ClientQuota client = broker.broker().quotas().attach(new TenantId(account.tenant()))) {
+            Await.until("the quota", client::isLimited);
+        }
+    }
+
+    /**
+     * Sets a quota of one stored byte for a tenant that has messages, and waits until it is full.
+     */
+    void fill(EmbeddedBroker broker) {
+        limit(broker, "stored.bytes", 1);
+        try (ClientQuota client = broker.broker().quotas().attach(new TenantId(account.tenant()))) {
+            Await.until("a full tenant", () -> client.checkStorage() != null);
+        }
     }
 
     JsonNode quota(EmbeddedBroker broker, String quota) {

@@ -56,8 +56,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -390,6 +392,39 @@ class QuotasTest {
                     .hasMessageContaining("quota 'partitions' is 1");
         } finally {
             connection.abort();
+        }
+    }
+
+    /** A refusal at the commit would lose the message whose acknowledgement is committed. */
+    @Test
+    void anAmqpTransactionCommitsWhatWasAcceptedBeforeTheStorageFilled() throws Exception {
+        var tenant = LimitedTenant.create(broker, "committing");
+        try (Connection connection = tenant.account().amqp(broker)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("jobs", true, false, false, Map.of());
+            channel.txSelect();
+            channel.basicPublish("", "jobs", null, "job".getBytes(UTF_8));
+            channel.txCommit();
+            Await.until("the job", () -> isReady(channel, "jobs"));
+            channel.basicAck(channel.basicGet("jobs", false).getEnvelope().getDeliveryTag(), false);
+            channel.basicPublish("", "jobs", null, "result".getBytes(UTF_8));
+            channel.queueDeclarePassive("jobs"); // The publish has arrived.
+            tenant.fill(broker);
+
+            channel.txCommit();
+
+            Await.until("the result", () -> isReady(channel, "jobs"));
+            assertThat(channel.basicGet("jobs", true).getBody())
+                    .asString(UTF_8)
+                    .isEqualTo("result");
+        }
+    }
+
+    private static boolean isReady(Channel channel, String queue) {
+        try {
+            return channel.messageCount(queue) > 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

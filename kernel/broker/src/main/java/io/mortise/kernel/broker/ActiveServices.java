@@ -235,7 +235,7 @@ final class ActiveServices {
     }
 
     private void openPluginsThatServe() throws IOException, InterruptedException {
-        DeliveryServices logged = NodeParts.delivery(node.core(), topics, security);
+        DeliveryServices logged = NodeParts.delivery(node.core(), topics, security, quotas);
         role.continueOrder(logged.order());
         var positions = new Positions(logged, new StateCounters(metrics.kernel()));
         CompletionStage<Void> positionsRead = positions.start();

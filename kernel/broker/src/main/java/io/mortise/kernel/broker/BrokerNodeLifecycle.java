@@ -170,7 +170,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                                     random),
                             BrokerTopics::close);
             closings.push(ClusterDefinitions.onTopics(metadata, topics::usePolicy));
-            DeliveryServices services = NodeParts.delivery(core, topics, security);
+            DeliveryServices services = NodeParts.delivery(core, topics, security, quotas);
             this.mirrors =
                     new Mirrors(
                             services,

@@ -8,12 +8,9 @@ import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.QuotaKey;
 import io.mortise.kernel.session.SessionMetadata;
-import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Principal;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -28,11 +25,6 @@ record BrokerSessionMetadata(Metadata metadata, BrokerSecurity security, TenantQ
     @Override
     public boolean isRemoved(Principal user) {
         return security.isRemoved(user);
-    }
-
-    @Override
-    public @Nullable Refusal checkStorage(TenantId tenant) {
-        return quotas.checkStorage(tenant);
     }
 
     @Override

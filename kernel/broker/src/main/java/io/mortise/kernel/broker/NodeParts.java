@@ -197,7 +197,8 @@ final class NodeParts {
                         TenantQuotas::close);
     }
 
-    static DeliveryServices delivery(NodeCore node, BrokerTopics topics, BrokerSecurity security)
+    static DeliveryServices delivery(
+            NodeCore node, BrokerTopics topics, BrokerSecurity security, TenantQuotas quotas)
             throws IOException {
         PluginEnvironment environment = node.environment();
         var postings =
@@ -211,7 +212,8 @@ final class NodeParts {
                                 Postings::close);
         return new DeliveryServices(
                         topics, security, environment.clock(), environment.scheduler(), postings)
-                .with(node.memory());
+                .with(node.memory())
+                .withStorageQuota(quotas::checkStorage);
     }
 
     static void registerAuthenticators(NodeCore node, BrokerSecurity security) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory decides whether clients may create new state
  * @param order orders the appends to all partitions
  * @param readAhead caches batches that readers have loaded from disk and not used yet
+ * @param storageQuota decides whether the clients of a tenant may store more messages
  */
 public record DeliveryServices(
         Topics topics,
@@ -38,8 +39,9 @@ public record DeliveryServices(
         @Nullable HeldMessages held,
         MemoryBudget memory,
         AppendOrder order,
-        ReadAheadCache readAhead) {
-    /** Creates the services with an unlimited memory budget. */
+        ReadAheadCache readAhead,
+        StorageQuota storageQuota) {
+    /** Creates the services with an unlimited memory budget and no quota. */
     public DeliveryServices(
             Topics topics,
             Security security,
@@ -58,7 +60,8 @@ public record DeliveryServices(
                 held,
                 MemoryBudget.UNLIMITED,
                 new AppendOrder(clock),
-                new ReadAheadCache(clock));
+                new ReadAheadCache(clock),
+                StorageQuota.NONE);
     }
 
     /** Creates the services without a store for delayed messages. */
@@ -81,14 +84,39 @@ public record DeliveryServices(
     /** Returns the same services with a store for delayed messages. */
     public DeliveryServices with(HeldMessages delayed) {
         return new DeliveryServices(
-                topics, security, clock, scheduler, buffers, postings, delayed, memory, order,
-                readAhead);
+                topics,
+                security,
+                clock,
+                scheduler,
+                buffers,
+                postings,
+                delayed,
+                memory,
+                order,
+                readAhead,
+                storageQuota);
     }
 
     /** Returns the same services with a memory budget. */
     public DeliveryServices with(MemoryBudget budget) {
         return new DeliveryServices(
-                topics, security, clock, scheduler, buffers, postings, held, budget, order,
-                readAhead);
+                topics,
+                security,
+                clock,
+                scheduler,
+                buffers,
+                postings,
+                held,
+                budget,
+                order,
+                readAhead,
+                storageQuota);
+    }
+
+    /** Returns the same services with the tenants' quotas of stored bytes. */
+    public DeliveryServices withStorageQuota(StorageQuota quota) {
+        return new DeliveryServices(
+                topics, security, clock, scheduler, buffers, postings, held, memory, order,
+                readAhead, quota);
     }
 }

@@ -4,8 +4,8 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.SequencedListener;
+import io.mortise.kernel.delivery.loop.ClientPublisher;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Place;
@@ -37,7 +37,7 @@ final class InboundPublishes {
     private final SessionRegistry host;
     private final LoopContext context;
     private final Journal journal;
-    private final PublishingClient publisher;
+    private final ClientPublisher publisher;
     private final Runnable onEnd;
     private final Consumer<Refusal> onFailure;
     private final long incarnation;
@@ -54,7 +54,7 @@ final class InboundPublishes {
             SessionRegistry host,
             LoopContext context,
             Journal journal,
-            PublishingClient publisher,
+            ClientPublisher publisher,
             ResumedState resumed,
             Runnable onEnd,
             Consumer<Refusal> onFailure) {
@@ -92,22 +92,14 @@ final class InboundPublishes {
             return;
         }
         // Checked only now, because a client reuses the identifier of a refused retransmission.
-        boolean deletes = message.retained() && !message.payload().isReadable();
-        Refusal full =
-                deletes ? null : host.metadata().checkStorage(publisher.principal().tenant());
-        if (full != null) {
-            message.payload().release();
-            context.turn.loop().execute(() -> identifiers.end(identifier, full));
-        } else if (journal.kept()) {
+        PublishCallback ended = refusal -> identifiers.end(identifier, refusal);
+        if (!publisher.admit(message, ended)) {
+            return;
+        }
+        if (journal.kept()) {
             publishKept(clientId, identifier, message);
         } else {
-            context.publisher()
-                    .publish(
-                            publisher,
-                            message,
-                            null,
-                            refusal -> identifiers.end(identifier, refusal),
-                            null);
+            context.publisher().publish(publisher, message, null, ended, null);
         }
     }
 

@@ -42,7 +42,9 @@ final class RemotePublisher implements SessionPublisher {
     private final SessionRequests requests;
     private final RemoteClaims claims;
 
-    /** Keeps the order of requests and the backpressure, but publishes nothing. */
+    /**
+     * Keeps the order of requests and the backpressure, and checks the quota. Publishes nothing.
+     */
     private final ClientPublisher flow;
 
     /** The identifiers of QoS 2 that the client has not released. */
@@ -136,7 +138,11 @@ final class RemotePublisher implements SessionPublisher {
             int identifier,
             Message message,
             @Nullable PublishCallback callback) {
-        inOrder(() -> route(authorized, identifier, message, callback));
+        // The active node does not check the quota for a lane. QoS 2 takes no lane, and only the
+        // active node recognizes a retransmission, which must not be refused.
+        if (identifier != 0 || flow.admit(message, callback)) {
+            inOrder(() -> route(authorized, identifier, message, callback));
+        }
     }
 
     private void route(

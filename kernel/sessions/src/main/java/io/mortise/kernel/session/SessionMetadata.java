@@ -2,12 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Principal;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -24,11 +21,6 @@ public interface SessionMetadata {
                 @Override
                 public boolean isRemoved(Principal user) {
                     return false;
-                }
-
-                @Override
-                public @Nullable Refusal checkStorage(TenantId tenant) {
-                    return null;
                 }
 
                 @Override
@@ -62,9 +54,6 @@ public interface SessionMetadata {
 
     /** Returns true if the user has been deleted. */
     boolean isRemoved(Principal user);
-
-    /** Returns a refusal if the tenant has reached its quota of stored bytes, otherwise null. */
-    @Nullable Refusal checkStorage(TenantId tenant);
 
     /** The quotas that {@link TenantState} enforces. */
     enum Quota {

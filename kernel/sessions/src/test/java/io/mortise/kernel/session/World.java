@@ -88,6 +88,12 @@ final class World {
     /** While set, the memory budget refuses new state. */
     boolean memoryIsLow;
 
+    /** While set, the active node finds every tenant at its quota of stored bytes. */
+    boolean storageIsFull;
+
+    /** The same for the broker node. */
+    boolean storageIsFullOnBrokerNode;
+
     /** While set, some clients connect to the active node although there is a broker node. */
     boolean mixesNodes;
 
@@ -137,7 +143,11 @@ final class World {
     DeliveryServices newServices(Topics of, Scheduler on, VolatileFileLayer files) {
         // so small that even short histories meet them
         Postings postings = new Postings(of, on, files, metrics, 2, 2_000);
-        return new DeliveryServices(of, new Rules(), clock, on, buffers, postings);
+        Refusal full = new Refusal(Reason.QUOTA_EXCEEDED, "the storage is full");
+        boolean active = on.equals(scheduler);
+        return new DeliveryServices(of, new Rules(), clock, on, buffers, postings)
+                .withStorageQuota(
+                        _ -> (active ? storageIsFull : storageIsFullOnBrokerNode) ? full : null);
     }
 
     private void start(Runnable beforeRecovery) {

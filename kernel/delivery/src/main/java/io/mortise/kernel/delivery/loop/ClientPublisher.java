@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.feed.Subscriber;
 import io.mortise.kernel.delivery.publish.AuthorizedPublishing;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.security.Principal;
@@ -26,6 +27,7 @@ public final class ClientPublisher implements PublishingClient {
     private @Nullable PublishingClient authorized;
     private @Nullable Runnable settled;
     private int stalls;
+    private boolean checksStorage = true;
 
     /** The publishing client. */
     public interface Client extends Security.Client {
@@ -63,8 +65,37 @@ public final class ClientPublisher implements PublishingClient {
             boolean isAuthorized,
             @Nullable PublishCallback callback,
             @Nullable SequencedListener listener) {
-        context.publisher()
-                .publish(isAuthorized ? withoutRules() : this, message, null, callback, listener);
+        if (admit(message, callback)) {
+            PublishingClient who = isAuthorized ? withoutRules() : this;
+            context.publisher().publish(who, message, null, callback, listener);
+        }
+    }
+
+    /**
+     * Returns true if the tenant's quota of stored bytes allows a message. Otherwise releases its
+     * payload and passes the refusal to the callback later. Deletions of retained messages are
+     * exempt, and so are the broker's own messages, such as dead letters.
+     */
+    public boolean admit(Message message, @Nullable PublishCallback callback) {
+        Principal principal = principal();
+        boolean deletes = message.retained() && !message.payload().isReadable();
+        if (!checksStorage || deletes || principal.isBroker()) {
+            return true;
+        }
+        Refusal full = context.delivery.services().storageQuota().check(principal.tenant());
+        if (full == null) {
+            return true;
+        }
+        message.payload().release();
+        if (callback != null) {
+            context.turn.loop().execute(() -> callback.completed(full));
+        }
+        return false;
+    }
+
+    /** See {@link io.mortise.spi.broker.Publisher#skipStorageCheck}. */
+    void skipStorageCheck() {
+        checksStorage = false;
     }
 
     private PublishingClient withoutRules() {

@@ -93,6 +93,11 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
     }
 
     @Override
+    public void skipStorageCheck() {
+        publisher.skipStorageCheck();
+    }
+
+    @Override
     public boolean publishable() {
         return publisher.publishable();
     }

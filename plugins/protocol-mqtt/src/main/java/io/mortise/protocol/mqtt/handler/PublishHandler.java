@@ -11,7 +11,6 @@ import io.mortise.protocol.mqtt.mapping.InboundMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.InboundAliases;
 import io.mortise.protocol.mqtt.session.MqttSettings;
-import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Session;
@@ -92,8 +91,9 @@ final class PublishHandler {
         Session session = connection.session();
         Message message = InboundMapping.message(packet, address);
         int packetId = packet.packetId();
-        Refusal refusal =
-                connection.quota().isLimited() ? charge(connection, packet, message) : null;
+        if (connection.quota().isLimited()) {
+            charge(connection, packet, message);
+        }
         Session.PublishCallback answer =
                 switch (packet.qos()) {
                     case 0 -> answers.unwanted(connection);
@@ -103,29 +103,20 @@ final class PublishHandler {
         if (tracing.active()) {
             answer = tracing.publishing(connection.peer(), message, answer)::completed;
         }
-        if (refusal != null) {
-            message.payload().release();
-            answer.completed(refusal);
-        } else if (packet.qos() == 2) {
+        if (packet.qos() == 2) {
             session.publishExactlyOnce(packetId, message, answer);
         } else {
             session.publish(message, answer);
         }
     }
 
-    /**
-     * Charges a publish to the tenant's rate, and returns a refusal if its storage is full. The
-     * session checks the storage for QoS 2, because only it recognizes a retransmission.
-     */
-    private static @Nullable Refusal charge(
-            ClientConnection connection, Publish packet, Message message) {
+    /** Charges a publish to the tenant's rate. */
+    private static void charge(ClientConnection connection, Publish packet, Message message) {
         int bytes =
                 message.address().bytes().length
                         + packet.properties().length()
                         + packet.payloadLength();
         connection.pacing().published(bytes, packet.qos());
-        boolean deletes = message.retained() && packet.payloadLength() == 0;
-        return packet.qos() == 2 || deletes ? null : connection.quota().checkStorage();
     }
 
     /**

@@ -254,6 +254,9 @@ final class ConnectionHandler {
                                     connection.host(),
                                     connection.loop().executor(),
                                     connection.gate()::publishable);
+            // PublishHandler checks each message on arrival. A later refusal could split a
+            // transaction, whose acknowledgements would still be applied.
+            publisher.skipStorageCheck();
             return new TracedPublisher(publisher, broker.tracing(), connection);
         } catch (RefusedException refused) {
             if (refused.refusal().reason() == Reason.NOT_READY) {

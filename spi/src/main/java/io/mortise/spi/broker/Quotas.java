@@ -7,8 +7,8 @@ import io.mortise.spi.TenantId;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The quotas of tenants, which protocols enforce on their connections. Methods may be called from
- * any thread and do not block.
+ * The quotas of tenants, for protocols that count and slow their clients themselves. Others leave
+ * that to {@code Connection.admit}. Methods may be called from any thread and do not block.
  */
 @ProviderType
 public interface Quotas {

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
@@ -95,6 +98,27 @@ public interface Connection {
      */
     default void identified(String name, @Nullable Principal principal) {
         // Default for a connection that is not listed.
+    }
+
+    /**
+     * Admits an authenticated client until the connection closes. The kernel counts it against its
+     * tenant's quota of connections, and calls {@link #identified} and {@link #established}. When
+     * the admission expires or its user is revoked, the kernel calls {@link
+     * ConnectedClient#disconnect}, or closes the channel if it has no such handler. The channel is
+     * closed after 2 s at the latest.
+     *
+     * <p>Authenticate with the connection's event loop as the executor, and call this method in the
+     * callback, so that no revocation is missed. Do not call {@link
+     * io.mortise.spi.broker.Quotas#connect} as well. A further call for the same principal replaces
+     * the name and the expiry, and returns the same object.
+     *
+     * @param name as for {@link #identified}
+     * @throws RefusedException with {@code QUOTA_EXCEEDED} if the tenant has reached its quota of
+     *     connections, with {@code NOT_AUTHORIZED} if the connection was admitted for another
+     *     principal, or with {@code NOT_AUTHENTICATED} if it has closed or its admission has ended
+     */
+    default AdmittedClient admit(String name, Admission admission) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this connection cannot admit a client");
     }
 
     /**

@@ -5,7 +5,7 @@
  * and passes accepted channels to the plugins.
  */
 @NullMarked
-@Version("0.1.9")
+@Version("0.1.10")
 @Export
 package io.mortise.spi.protocol;
 

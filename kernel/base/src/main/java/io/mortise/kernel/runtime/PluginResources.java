@@ -54,9 +54,16 @@ public final class PluginResources {
         return run;
     }
 
+    /** A callback of the kernel that stands for a plugin's callback, and has the same owner. */
+    public interface Wrapper {
+        /** Returns the plugin's callback. */
+        Object wrapped();
+    }
+
     /** Returns the resources of the run that defined the callback's class. */
     public static PluginResources of(Object callback) {
-        return find(callback.getClass().getClassLoader());
+        Object owned = callback instanceof Wrapper wrapper ? wrapper.wrapped() : callback;
+        return find(owned.getClass().getClassLoader());
     }
 
     /** Returns the resources of the run whose thread or task is calling. */

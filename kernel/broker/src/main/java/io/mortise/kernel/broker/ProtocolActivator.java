@@ -65,6 +65,7 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
         PluginListeners opened =
                 scope.add(
                         services.listeners().open(scope.descriptor().id(), loops, scope.loader()));
+        opened.admitClientsTo(services.broker());
         Protocol started = starter.start(provider, scope, opened);
         return new ActiveProtocol(
                 started, opened, services.running().add(scope.descriptor().id(), started));

@@ -80,6 +80,7 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
         }
         PluginListeners listeners =
                 scope.add(broker.listeners().open(scope.descriptor().id(), loops, scope.loader()));
+        listeners.admitClientsTo(broker);
         return new ActiveProtocol(
                 stateless.startStateless(new Context(scope, listeners)), listeners, () -> {});
     }

@@ -24,11 +24,13 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.security.Security;
 import io.mortise.spi.transaction.Transaction;
 
 import org.jspecify.annotations.Nullable;
@@ -123,7 +125,7 @@ final class HostHarness implements AutoCloseable {
                 ProtocolActivator.protocols(
                         new ProtocolServices(
                                 environment,
-                                absent(Broker.class),
+                                brokerWithoutUsers(),
                                 absent(Queues.class),
                                 () -> absent(Transaction.class),
                                 absent(AccessControl.class),
@@ -139,6 +141,25 @@ final class HostHarness implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             throw new IllegalStateException(interrupted);
         }
+    }
+
+    /** Returns a broker that only lets the kernel listen for revocations, of which it has none. */
+    private static Broker brokerWithoutUsers() {
+        Registration none = () -> {};
+        return onlyMethod(Broker.class, "security", onlyMethod(Security.class, "onRevoked", none));
+    }
+
+    private static <T> T onlyMethod(Class<T> type, String name, Object result) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (_, method, _) -> {
+                            if (!method.getName().equals(name)) {
+                                throw new AssertionError("the harness has no " + method);
+                            }
+                            return result;
+                        }));
     }
 
     PluginStatus install(TestBundle bundle) throws IOException {

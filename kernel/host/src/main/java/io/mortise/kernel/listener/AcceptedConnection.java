@@ -3,7 +3,9 @@
 package io.mortise.kernel.listener;
 
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.protocol.AdmittedClient;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
@@ -65,6 +67,17 @@ final class AcceptedConnection implements Connection {
     public void identified(String clientName, @Nullable Principal clientPrincipal) {
         name = clientName;
         principal = clientPrincipal;
+    }
+
+    @Override
+    public AdmittedClient admit(String clientName, Admission admission) {
+        AdmittedClient client =
+                claim.plugin()
+                        .admissions()
+                        .admit(this, admission, new ChannelControl(channel)::close);
+        identified(clientName, admission.principal());
+        established();
+        return client;
     }
 
     @Override

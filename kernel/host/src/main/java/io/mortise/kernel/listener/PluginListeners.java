@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.kernel.admission.ClientAdmissions;
 import io.mortise.kernel.listener.Transport.LoopThreads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.netty.channel.Channel;
@@ -40,6 +42,8 @@ public final class PluginListeners implements Registration {
     private final List<Registration> claims = new ArrayList<>();
     private @Nullable EventLoopGroup group;
     private @Nullable Registration watch;
+    private @Nullable Broker broker;
+    private volatile @Nullable ClientAdmissions admissions;
     private boolean closed;
 
     PluginListeners(Listeners listeners, String id, int loops, ClassLoader loader) {
@@ -57,6 +61,20 @@ public final class PluginListeners implements Registration {
         return listeners;
     }
 
+    /** Lets the plugin admit clients to a broker. Call it before the plugin starts. */
+    public synchronized void admitClientsTo(Broker target) {
+        broker = target;
+    }
+
+    /** Returns the admitted clients, or throws if this node serves none. */
+    ClientAdmissions admissions() {
+        ClientAdmissions known = admissions;
+        if (known == null) {
+            throw new RefusedException(Reason.UNSUPPORTED, "this node does not admit clients");
+        }
+        return known;
+    }
+
     /** As {@link io.mortise.spi.protocol.ProtocolContext#listen}. */
     public synchronized Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
         if (closed) {
@@ -72,6 +90,7 @@ public final class PluginListeners implements Registration {
         if (group == null) {
             group = listeners.group(loops, threads);
             watch = listeners.watch(id, group, channels);
+            admissions = broker == null ? null : new ClientAdmissions(broker, group);
         }
     }
 
@@ -134,6 +153,10 @@ public final class PluginListeners implements Registration {
         closeConnections();
         if (watch != null) {
             watch.close();
+        }
+        ClientAdmissions admitted = admissions;
+        if (admitted != null) {
+            admitted.close();
         }
         ending.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
         joinThreads();

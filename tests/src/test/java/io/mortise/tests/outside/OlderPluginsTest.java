@@ -82,7 +82,7 @@ class OlderPluginsTest {
             }
             StoredTopic.check(broker, "my-storage");
             carriesToAFile(broker, release);
-            speaksLines(broker);
+            speaksLines(broker, release);
             letsInByKey(broker);
         }
     }
@@ -124,12 +124,19 @@ class OlderPluginsTest {
         }
     }
 
-    private static void speaksLines(EmbeddedBroker broker) throws IOException {
+    private static void speaksLines(EmbeddedBroker broker, Path release) throws IOException {
         try (var socket = new Socket("127.0.0.1", broker.port("my-lines"))) {
             socket.setSoTimeout(20_000);
-            socket.getOutputStream().write("room/kitchen 21.5\n".getBytes(UTF_8));
             var answers = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-            assertThat(answers.readLine()).isEqualTo("OK");
+            // The sample has commands since 0.8.0.
+            List<String> lines =
+                    release.getFileName().toString().matches("0\\.[3-7]\\..*")
+                            ? List.of("room/kitchen 21.5")
+                            : List.of("LOGIN", "PUB room/kitchen 21.5");
+            for (String line : lines) {
+                socket.getOutputStream().write((line + "\n").getBytes(UTF_8));
+                assertThat(answers.readLine()).isEqualTo("OK");
+            }
         }
     }
 

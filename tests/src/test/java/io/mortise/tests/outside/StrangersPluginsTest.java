@@ -97,9 +97,9 @@ class StrangersPluginsTest {
                 var client =
                         new Socket(InetAddress.getLoopbackAddress(), active.port("my-lines"))) {
             client.setSoTimeout(60_000);
-            client.getOutputStream().write("greetings hello\n".getBytes(UTF_8));
+            client.getOutputStream().write("LOGIN\nPUB greetings hello\n".getBytes(UTF_8));
 
-            assertThat(client.getInputStream().readNBytes(2)).asString(UTF_8).isEqualTo("OK");
+            assertThat(client.getInputStream().readNBytes(6)).asString(UTF_8).isEqualTo("OK\nOK\n");
             assertThat(active.broker().topics().find(TenantId.DEFAULT, "greetings")).isNotNull();
         }
     }

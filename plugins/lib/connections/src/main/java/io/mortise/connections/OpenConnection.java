@@ -68,8 +68,12 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         return outbox;
     }
 
-    /** Closes the connection if it is authenticated as one of {@code principals}. */
-    protected abstract void revoke(Set<Principal> principals);
+    /**
+     * Closes the connection if it is authenticated as one of {@code principals}. A protocol that
+     * calls {@link ServedLoops#revoke} must override it. With {@link Connection#admit}, the kernel
+     * closes such connections.
+     */
+    protected void revoke(Set<Principal> principals) {}
 
     // Reading
 

@@ -1,125 +1,165 @@
 package ${package};
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connections.OpenConnection;
+import io.mortise.connections.OrderedAnswers;
 import io.mortise.connections.TimeoutWheel;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.broker.Address;
-import io.mortise.spi.broker.Broker;
-import io.mortise.spi.broker.Message;
-import io.mortise.spi.broker.Publisher;
+import io.mortise.spi.broker.Session;
+import io.mortise.spi.protocol.AdmittedClient;
+import io.mortise.spi.protocol.AdmittedClient.SessionOptions;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
-import io.mortise.spi.security.Principal;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.util.CharsetUtil;
+import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
-import java.util.Set;
+import java.util.ArrayDeque;
+import java.util.UUID;
 
 /** The connection of one client. All of its methods run on the connection's event loop. */
 final class LineConnection extends OpenConnection {
-    /** The reason for which reading is paused until the broker has authenticated the client. */
+    /** The reason for which reading is paused until the client has its session. */
     private static final int LOGIN = 1;
 
+    /** The reason for which reading is paused while too many commands are unanswered. */
+    private static final int ANSWERING = 8;
+
+    private static final int MAX_UNANSWERED = 1024;
+
     private final LineLoop loop;
-    private final Broker broker;
-    private @Nullable Principal principal;
-    private @Nullable Publisher publisher;
+    private final Security security;
+    private final OrderedAnswers<String> answers = new OrderedAnswers<>(this::answered);
+
+    /** Sessions share their ids with MQTT's clients, so each connection generates its own. */
+    private final String clientId = "line-" + UUID.randomUUID();
+
+    /** The commands that were already read from the socket when reading was paused. */
+    private final ArrayDeque<Command> backlog = new ArrayDeque<>();
+
+    private @Nullable Session session;
     private boolean ended;
 
-    LineConnection(Connection accepted, LineLoop loop, Broker broker) {
+    LineConnection(Connection accepted, LineLoop loop, Security security) {
         super(accepted, loop);
         this.loop = loop;
-        this.broker = broker;
+        this.security = security;
         loop.add(this);
     }
 
-    /**
-     * Authenticates the client without credentials. This succeeds only if mortise.yaml allows
-     * anonymous clients, and the login then lasts as long as the connection.
-     */
-    void login() {
-        pause(LOGIN);
-        String client = connection().channel().id().asShortText();
-        var nobody = new Credentials(null, null, client, "line", connection().remote());
-        broker.security().authenticate(nobody, loop.executor(), this::admitted);
+    /** Returns the client id of the session, or null before the login. */
+    @Nullable String sessionId() {
+        return session == null ? null : clientId;
     }
 
-    private void admitted(@Nullable Admission admission, @Nullable Refusal refusal) {
-        if (admission == null || ended) {
-            end(String.valueOf(refusal));
-            return;
-        }
-        principal = admission.principal();
-        admit(admission, () -> end("the credential has expired"));
-        String host = connection().remote().getAddress().getHostAddress();
-        try {
-            publisher =
-                    broker.messages()
-                            .publisher(
-                                    admission.principal(),
-                                    host,
-                                    loop.executor(),
-                                    () -> unpause(PUBLISHING));
-        } catch (RefusedException e) { // The broker is shutting down.
-            end(e.getMessage());
-            return;
-        }
-        connection().established();
-        unpause(LOGIN);
-    }
+    // Commands
 
-    /**
-     * Parses a received line and publishes it as a message.
-     *
-     * @param line the line without its terminator; borrowed, so it is valid only during the call
-     */
-    void publish(ByteBuf line) {
-        if (publisher == null) {
-            return; // The connection has ended.
+    void received(Command command) {
+        if (!ended) {
+            backlog.add(command);
+            runBacklog();
         }
-        int blank = line.indexOf(line.readerIndex(), line.writerIndex(), (byte) ' ');
-        byte[] address =
-                ByteBufUtil.getBytes(
-                        line, line.readerIndex(), Math.max(0, blank - line.readerIndex()));
-        String fault =
-                blank < 0 ? "expected an address, a space and a text" : Address.fault(address);
-        if (fault == null && !ByteBufUtil.isText(line, CharsetUtil.UTF_8)) {
-            fault = "the line is not valid UTF-8";
-        }
-        if (fault != null) {
-            answer(new Refusal(Reason.INVALID_REQUEST, fault));
-            return;
-        }
-        ByteBuf text = line.retainedSlice(blank + 1, line.writerIndex() - blank - 1);
-        publisher.publish(
-                new Message(Address.of(address), text, List.of(), (byte) 1, false, -1),
-                this::answer);
     }
 
     @Override
-    public void checkPressure() {
-        if (publisher != null && !publisher.publishable()) {
-            pause(PUBLISHING);
-        }
-        super.checkPressure();
+    protected void readOn() {
+        runBacklog();
+        super.readOn();
     }
 
-    private void answer(@Nullable Refusal refusal) {
+    private void runBacklog() {
+        while (!isPaused() && !backlog.isEmpty()) {
+            if (session == null) {
+                logIn(backlog.remove());
+            } else if (answers.pending() >= MAX_UNANSWERED) {
+                pause(ANSWERING);
+            } else if (backlog.element().publishes() && !session.publishable()) {
+                pause(PUBLISHING); // The broker is busy, or the tenant is over its rate.
+            } else {
+                backlog.remove().run(session, answers.reserve());
+            }
+        }
+    }
+
+    private void answered(String answer) {
+        write(answer);
+        if (answers.pending() <= MAX_UNANSWERED / 2) {
+            unpause(ANSWERING);
+        }
+    }
+
+    // Login
+
+    private void logIn(Command command) {
+        if (!command.verb().equals("LOGIN")) {
+            end("expected LOGIN");
+            return;
+        }
+        pause(LOGIN);
+        boolean anonymous = command.subject().isEmpty();
+        var credentials =
+                new Credentials(
+                        anonymous ? null : command.subject(),
+                        anonymous ? null : command.text(),
+                        clientId,
+                        "line",
+                        connection().remote());
+        security.authenticate(
+                credentials,
+                () -> !connection().channel().isActive(),
+                loop.executor(),
+                this::authenticated);
+    }
+
+    private void authenticated(@Nullable Admission admission, @Nullable Refusal refusal) {
+        if (admission == null) {
+            end(String.valueOf(refusal));
+            return;
+        }
+        try {
+            // From here on, the kernel counts, lists, throttles and revokes the client.
+            AdmittedClient client = connection().admit(clientId, admission);
+            var temporary = new SessionOptions(clientId, true, 0, 1, null);
+            client.openSession(temporary, new LineReceiver(this), this::opened);
+        } catch (RefusedException e) { // For example, the tenant has too many connections.
+            end(e.refusal().toString());
+        }
+    }
+
+    private void opened(@Nullable Session opened, @Nullable Refusal refusal) {
+        if (opened == null) {
+            end(String.valueOf(refusal));
+            return;
+        }
+        session = opened;
+        write("OK");
+        opened.start();
+        unpause(LOGIN);
+    }
+
+    // Writing
+
+    /** Writes a line. Line breaks and backslashes in it are escaped. */
+    void write(String line) {
         if (!ended) {
-            write(refusal == null ? "OK" : "ERROR " + refusal);
+            String escaped = line.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+            byte[] bytes = (escaped + "\n").getBytes(UTF_8);
+            outbox().reserve(bytes.length).writeBytes(bytes);
         }
     }
 
-    private void write(String line) {
-        ByteBufUtil.writeUtf8(outbox().reserve(ByteBufUtil.utf8MaxBytes(line) + 1), line + "\n");
+    /** Called when the client has read enough of its output. */
+    void writable() {
+        unpause(WRITING);
+        if (session != null) {
+            session.resume();
+        }
     }
+
+    // Closing
 
     /** Sends the reason to the client as an error, and closes the socket after it is written. */
     void end(String why) {
@@ -127,28 +167,18 @@ final class LineConnection extends OpenConnection {
             closing(why);
             write("ERROR " + why);
             ended = true;
+            backlog.clear();
             outbox().finish();
         }
     }
 
-    /** Releases the resources of the connection. Called after the socket has closed. */
+    /** Called after the socket has closed. The kernel then closes the session. */
     void closed() {
         closing("the client disconnected");
         ended = true;
-        if (publisher != null) {
-            publisher.close();
-            publisher = null;
-        }
-        forgetExpiry();
+        backlog.clear();
         outbox().release();
         loop.remove(this);
-    }
-
-    @Override
-    protected void revoke(Set<Principal> principals) {
-        if (principal != null && principals.contains(principal)) {
-            end("user '" + principal.name() + "' was removed or its password was changed");
-        }
     }
 
     /** Returns no deadline, because this protocol has no idle timeout. */

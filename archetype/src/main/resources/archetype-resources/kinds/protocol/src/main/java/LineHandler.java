@@ -1,11 +1,18 @@
 package ${package};
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.protocol.ConnectedClient;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 
-/** The Netty handler that forwards the events of a channel to its {@link LineConnection}. */
-final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
+import java.util.List;
+import java.util.Map;
+
+/** Forwards the events of a channel and the kernel's requests to a {@link LineConnection}. */
+final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> implements ConnectedClient {
     private final LineConnection client;
 
     LineHandler(LineConnection client) {
@@ -14,13 +21,14 @@ final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
-        client.publish(line);
+        if (ByteBufUtil.isText(line, UTF_8)) {
+            client.received(new Command(line.toString(UTF_8)));
+        } else {
+            client.end("the line is not valid UTF-8");
+        }
     }
 
-    /**
-     * Applies backpressure after each batch of reads: reading pauses if the broker cannot accept
-     * more messages or the client is slow to read the responses.
-     */
+    /** Pauses reading after a batch of reads if the client is slow to read the responses. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         client.checkPressure();
@@ -29,7 +37,7 @@ final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {
-            client.unpause(LineConnection.WRITING);
+            client.writable();
         }
     }
 
@@ -45,5 +53,16 @@ final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         client.end(String.valueOf(cause.getMessage()));
+    }
+
+    @Override
+    public Activity activity() {
+        return new Activity(List.of(), 0, Map.of(), client.sessionId());
+    }
+
+    /** Called when the login has expired or was revoked, or an operator disconnects the client. */
+    @Override
+    public void disconnect(String reason) {
+        client.end(reason);
     }
 }

@@ -7,13 +7,13 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 
 /**
- * The entry point of the plugin. A client sends lines that consist of an address, a space and a
- * text, and the text is published to the address. The response is {@code OK} once the message is as
- * durable as its topic requires, or {@code ERROR} followed by the reason.
+ * The entry point of the plugin. A client sends the lines {@code LOGIN}, {@code PUB} and {@code
+ * SUB}. Each is answered in order, with {@code OK} or with {@code ERROR} and the reason. README.md
+ * describes them.
  */
 public final class LineProtocol implements ProtocolProvider {
     private static final int DEFAULT_PORT = 7000;
-    private static final int FIRST_LINE_TIMEOUT_SECONDS = 10;
+    private static final int LOGIN_TIMEOUT_SECONDS = 30;
 
     @Override
     public Protocol start(ProtocolContext context) {
@@ -22,7 +22,7 @@ public final class LineProtocol implements ProtocolProvider {
         // listener, so the plugin does not have to.
         context.listen(
                 new ListenerSpec(
-                        context.pluginId(), DEFAULT_PORT, Detector.ANY, FIRST_LINE_TIMEOUT_SECONDS),
+                        context.pluginId(), DEFAULT_PORT, Detector.ANY, LOGIN_TIMEOUT_SECONDS),
                 server::accept);
         return server;
     }

@@ -1,7 +1,6 @@
 package ${package};
 
 import io.mortise.connections.ServedLoops;
-import io.mortise.spi.Registration;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -12,22 +11,20 @@ final class LineServer implements Protocol {
     private final ProtocolContext context;
     private final int maxLineBytes;
     private final ServedLoops<LineLoop> loops = new ServedLoops<>(LineLoop::new);
-    private final Registration revocations;
 
     LineServer(ProtocolContext context) {
         this.context = context;
         this.maxLineBytes = Math.toIntExact(context.config().integer("maxLineBytes"));
-        this.revocations = context.broker().security().onRevoked(loops::revoke);
     }
 
     /** Sets up an accepted connection. Called on the connection's event loop. */
     void accept(Connection accepted) {
-        var client = new LineConnection(accepted, loops.accept(accepted), context.broker());
+        var client =
+                new LineConnection(accepted, loops.accept(accepted), context.broker().security());
         accepted.channel()
                 .pipeline()
                 .addLast(new LineBasedFrameDecoder(maxLineBytes))
                 .addLast(new LineHandler(client));
-        client.login();
     }
 
     @Override
@@ -35,7 +32,7 @@ final class LineServer implements Protocol {
         return true;
     }
 
-    /** Writes the pending responses and the reason for the shutdown, and closes all connections. */
+    /** Writes the reason for the shutdown, and closes all connections. */
     @Override
     public void drain(long timeoutNanos) {
         loops.drain(
@@ -46,6 +43,6 @@ final class LineServer implements Protocol {
 
     @Override
     public void close() {
-        revocations.close();
+        // The kernel closes the listener and the sessions.
     }
 }

@@ -1,4 +1,4 @@
-/** An example protocol that publishes lines of text to topics. */
+/** An example protocol that publishes and delivers lines of text. */
 @NullMarked
 package ${package};
 

@@ -15,7 +15,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Tests the protocol against an embedded broker. */
@@ -25,8 +24,8 @@ class LineProtocolTest {
     @Test
     void publishesLines() throws Exception {
         try (var broker = EmbeddedBroker.builder(data).start()) {
-            assertThat(say(broker, "room/kitchen 21.5", "room/hall 19"))
-                    .containsExactly("OK", "OK");
+            assertThat(say(broker, 3, "LOGIN", "PUB room/kitchen 21.5", "PUB room/hall 19"))
+                    .containsExactly("OK", "OK", "OK");
             Topic topic = broker.broker().topics().find(TenantId.DEFAULT, "room");
             assertThat(topic).isNotNull();
             long records = 0;
@@ -38,27 +37,37 @@ class LineProtocolTest {
     }
 
     @Test
-    void saysWhatIsWrong() throws Exception {
+    void deliversToSubscribers() throws Exception {
         try (var broker = EmbeddedBroker.builder(data).start()) {
-            List<String> answers = say(broker, "nothing", "a/+ wildcard");
-            assertThat(answers.get(0)).startsWith("ERROR").contains("a space");
-            assertThat(answers.get(1)).startsWith("ERROR").contains("wildcard");
+            assertThat(say(broker, 4, "LOGIN", "SUB room/+", "PUB room/hall 19"))
+                    .containsExactlyInAnyOrder("OK", "OK", "OK", "MSG room/hall 19");
         }
     }
 
-    private static List<String> say(EmbeddedBroker broker, String... lines) throws Exception {
+    @Test
+    void answersInOrderAndSaysWhatIsWrong() throws Exception {
+        try (var broker = EmbeddedBroker.builder(data).start()) {
+            assertThat(say(broker, 1, "PUB a b")).containsExactly("ERROR expected LOGIN");
+
+            List<String> answers = say(broker, 4, "LOGIN", "PUB a b", "nothing", "PUB a/+ b");
+            assertThat(answers).startsWith("OK", "OK", "ERROR expected PUB or SUB");
+            assertThat(answers.getLast()).startsWith("ERROR").contains("wildcard");
+        }
+    }
+
+    /** Sends all lines at once, and returns the given number of lines from the broker. */
+    private static List<String> say(EmbeddedBroker broker, int expected, String... lines)
+            throws Exception {
         int port = broker.port("${artifactId}");
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 var answers =
                         new BufferedReader(
                                 new InputStreamReader(
                                         socket.getInputStream(), StandardCharsets.UTF_8))) {
-            var heard = new ArrayList<String>();
-            for (String line : lines) {
-                socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-                heard.add(answers.readLine());
-            }
-            return heard;
+            socket.setSoTimeout(60_000);
+            String text = String.join("\n", lines) + "\n";
+            socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+            return answers.lines().limit(expected).toList();
         }
     }
 }

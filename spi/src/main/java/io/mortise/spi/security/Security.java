@@ -146,7 +146,8 @@ public interface Security {
      * Returns a test for the names on which a rule explicitly denies an operation. Use it where the
      * right to one resource gives access to another, such as a queue to the messages of a topic:
      * the second needs no rule that allows, but a denial still wins. A denial of reading a topic
-     * extends to RocketMQ's retry and dead-letter topics, unless a rule allows them by name.
+     * extends to RocketMQ's retry and dead-letter topics, unless a rule allows them by name. A
+     * denial of the topic {@code mqtt} extends to the addresses whose first level names no topic.
      *
      * <p>The test is thread-safe, and valid as long as {@link #version} is unchanged. Creating it
      * compiles the principal's denials, so keep it.

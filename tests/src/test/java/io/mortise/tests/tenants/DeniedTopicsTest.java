@@ -31,6 +31,8 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -108,6 +110,57 @@ class DeniedTopicsTest extends TenantFixture {
             assertThatThrownBy(() -> channel.queueBind("direct", "amq.topic", "payroll.may.*"))
                     .cause()
                     .hasMessageContaining("reply-code=403");
+        }
+    }
+
+    @Test
+    void aDeniedCatchAllTopicIsNotReadThroughAQueue() throws Exception {
+        Account boss = tenant("home");
+        Account bob = new Account("bob@home", "home").create(broker, "operator");
+        command(0, "acl add --deny --tenant home --user bob@home --operation read mqtt");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker);
+                Device device = boss.mqtt(broker, "lamp")) {
+            Channel others = owner.createChannel();
+            for (String queue : List.of("direct", "copies", "dead")) {
+                others.queueDeclare(queue, true, false, false, Map.of());
+            }
+            Map<String, Object> expiring =
+                    Map.of(
+                            "x-message-ttl", 0,
+                            "x-dead-letter-exchange", "",
+                            "x-dead-letter-routing-key", "dead");
+            others.queueDeclare("expiring", true, false, false, expiring);
+            for (String queue : List.of("direct", "expiring")) {
+                others.queueBind(queue, "amq.topic", "ann@example.#");
+                others.queueBind(queue, "amq.topic", "news.#");
+            }
+            others.queueBind("copies", "amq.topic", "#");
+
+            device.publish("ann@example/door", "secret of MQTT");
+            publish(others, "amq.topic", "ann@example.door", "secret of AMQP");
+            publish(others, "amq.topic", ".home.door", "secret without a first level");
+            Await.until("two dead letters", () -> preview(boss, "dead").contains("secret of AMQP"));
+            publish(others, "amq.topic", "news.today", "open");
+            Await.until("the last dead letter", () -> preview(boss, "dead").contains("open"));
+
+            Channel channel = reader.createChannel();
+            for (String queue : List.of("direct", "copies", "dead")) {
+                assertThat(preview(bob, queue)).as(queue).doesNotContain("secret");
+                assertThat(drain(channel, queue)).as(queue).containsExactly("open");
+            }
+            assertThat(drain(others, "direct")).containsExactly("secret of MQTT", "secret of AMQP");
+            assertThatThrownBy(() -> channel.queueBind("direct", "amq.topic", ".home.*"))
+                    .cause()
+                    .hasMessageContaining("reply-code=403");
+        }
+    }
+
+    private String preview(Account account, String queue) {
+        try {
+            return call(account, 200, "GET", "/queues/" + queue + "/messages", "");
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -284,6 +337,23 @@ class DeniedTopicsTest extends TenantFixture {
         call(eve, 200, "POST", "/connectors", copy.formatted("staffroom"));
         call(eve, 403, "PATCH", "/connectors/c", "{'topics': ['staff']}");
         call(eve, 200, "DELETE", "/connectors/c", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max, mqtt, 403", "mia, /home/door, 403", "mo, $SYS/#, 200"})
+    void aConnectorOfTheCatchAllTopicNeedsEveryAddressThatItCanHold(
+            String name, String denied, int status) throws Exception {
+        Account user = new Account(name, "default").create(broker, "operator");
+        command(0, "acl add --deny --user " + name + " --operation read " + denied);
+        String copy =
+                "{'name': 'm', 'plugin': 'connector-copy', 'topics': ['%s'], 'paused': true,"
+                        + " 'settings': {'output.topic': 'out'}}";
+        call(user, status, "POST", "/connectors", copy.formatted("mqtt"));
+        if (status == 200) {
+            call(user, 200, "DELETE", "/connectors/m", "");
+        } else {
+            call(user, status, "POST", "/connectors", copy.formatted("mq*"));
+        }
     }
 
     /** Has the group "team" give up on a message of "news", and then on one of "payroll". */

@@ -194,8 +194,12 @@ final class RuleBook {
         }
         // A queue tests the origin of AMQP's copies, but cannot find that of RocketMQ's.
         RuleMatcher copies = CopyRules.of(denials).ofAddresses();
+        boolean deniesCatchAll =
+                new RuleMatcher(denials.stream().filter(CatchAllTopic::isNamedBy).toList())
+                        .matches(bit, principal, host, null, CatchAllTopic.NAME);
         return name ->
                 matcher.matches(bit, principal, host, null, name)
+                        || (deniesCatchAll && CatchAllTopic.holds(name))
                         || (CopyRules.isOfRocketMq(name)
                                 && copies.matches(bit, principal, host, null, name)
                                 && withholdsCopies(principal, groups, host, null, name, false));

@@ -38,6 +38,8 @@ final class TopicPrefixRules {
             Operation operation,
             String prefix) {
         int bit = Operations.bit(operation);
+        boolean readsCatchAll =
+                operation == Operation.READ && CatchAllTopic.NAME.startsWith(prefix);
         boolean allowed = false;
         for (AccessRule stored : rules) {
             AccessRule rule =
@@ -51,14 +53,15 @@ final class TopicPrefixRules {
                 allowed |=
                         (Operations.allowed(rule.operation()) & bit) != 0
                                 && matchesAll(rule, prefix);
-            } else if ((Operations.denied(rule.operation()) & bit) != 0 && mayMatch(rule, prefix)) {
+            } else if ((Operations.denied(rule.operation()) & bit) != 0
+                    && (mayMatch(rule, prefix) || (readsCatchAll && mayMatchInCatchAll(rule)))) {
                 return false;
             }
         }
         return allowed;
     }
 
-    /** Returns true if a rule denies reading an address below a topic. */
+    /** Returns true if a rule denies reading an address that a topic can hold. */
     static boolean denyPartOf(
             Iterable<AccessRule> rules,
             Principal principal,
@@ -81,12 +84,21 @@ final class TopicPrefixRules {
     }
 
     private static boolean mayMatchBelow(AccessRule rule, String topic) {
+        if (topic.equals(CatchAllTopic.NAME)) {
+            return mayMatchInCatchAll(rule);
+        }
         String below = topic + "/";
         if (rule.patternType() != PatternType.REGEX) {
             return mayMatch(rule, below);
         }
         String start = literalStart(rule.pattern());
         return !rule.pattern().isEmpty() && (below.startsWith(start) || start.startsWith(below));
+    }
+
+    private static boolean mayMatchInCatchAll(AccessRule rule) {
+        String pattern = rule.pattern();
+        boolean regex = rule.patternType() == PatternType.REGEX;
+        return !pattern.isEmpty() && CatchAllTopic.mayHold(regex ? literalStart(pattern) : pattern);
     }
 
     /** Returns a text, possibly empty, with which every match of an expression begins. */

@@ -5,7 +5,10 @@ package io.mortise.cli;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,12 +23,30 @@ final class MosquittoAcl {
     private static final String CLIENT_ID = "{client_id}";
     private static final Set<String> ACCESS = Set.of("read", "write", "readwrite", "deny");
 
+    /** The topic that stores the messages whose first level cannot become a topic. */
+    private static final String CATCH_ALL = "mqtt";
+
+    private static final Pattern TOPIC_NAME = Pattern.compile("(?!\\.\\.?$)[a-zA-Z0-9._-]{1,249}");
+
+    /** The default of {@code topics.autoCreate.limit}. */
+    private static final int MAX_CREATED_TOPICS = 1_000;
+
     /** A rule on topics, with the number of the line that it comes from. */
     record Rule(
             int line, boolean deny, String user, String operation, String type, String pattern) {}
 
     private final List<Rule> rules = new ArrayList<>();
     private final SortedMap<Integer, String> faults = new TreeMap<>();
+
+    /** The first levels that are written and are topic names. */
+    private final Set<String> topics = new HashSet<>();
+
+    /** The first line that allows each user to write. */
+    private final Map<String, Integer> writers = new LinkedHashMap<>();
+
+    /** The users who may write to a first level that need not be a topic name. */
+    private final Set<String> catchAllWriters = new HashSet<>();
+
     private boolean lostDenial;
 
     /** The user of the following {@code topic} lines, or null if that user has no equivalent. */
@@ -44,6 +65,7 @@ final class MosquittoAcl {
                 lostDenial |= line.matches("\\S+\\s+deny\\s.*");
             }
         }
+        allowCreatingCatchAll();
     }
 
     List<Rule> rules() {
@@ -107,14 +129,39 @@ final class MosquittoAcl {
         if (!access.equals("read")) {
             rules.add(new Rule(number, deny, who, "write", type, pattern));
         }
-        if (access.endsWith("write") && !levels.getFirst().isEmpty() && !topic.startsWith("$")) {
-            // The first message creates the topic that is its first level.
-            String first = levels.getFirst();
-            rules.add(
-                    isWildcard(first) || first.equals(CLIENT_ID)
-                            ? new Rule(number, false, who, "create", "regex", regex(List.of(first)))
-                            : new Rule(number, false, who, "create", "filter", first));
+        if (access.endsWith("write") && !levels.getFirst().equals("$SYS")) {
+            allowCreating(number, who, levels.getFirst());
         }
+    }
+
+    /** The first message creates the topic that is its first level. */
+    private void allowCreating(int number, String who, String first) {
+        writers.putIfAbsent(who, number);
+        if (isWildcard(first) || first.equals(CLIENT_ID)) {
+            rules.add(new Rule(number, false, who, "create", "regex", regex(List.of(first))));
+        } else if (!first.isEmpty() && !first.startsWith("$")) {
+            rules.add(new Rule(number, false, who, "create", "filter", first));
+        }
+        if (TOPIC_NAME.matcher(first).matches()) {
+            topics.add(first);
+        } else if (!isWildcard(first)) { // The rule for a wildcard covers every name.
+            catchAllWriters.add(who);
+        }
+    }
+
+    /**
+     * Lets the users whose messages can be stored in the catch-all topic create it. That is every
+     * writer if the file has too many topics, or two that differ only in '.' and '_'.
+     */
+    private void allowCreatingCatchAll() {
+        long distinct = topics.stream().map(it -> it.replace('.', '_')).distinct().count();
+        boolean diverts = topics.size() > MAX_CREATED_TOPICS || distinct < topics.size();
+        writers.forEach(
+                (who, number) -> {
+                    if (diverts || catchAllWriters.contains(who)) {
+                        rules.add(new Rule(number, false, who, "create", "filter", CATCH_ALL));
+                    }
+                });
     }
 
     /** Splits a topic filter, and replaces mosquitto's placeholders with those of rules. */

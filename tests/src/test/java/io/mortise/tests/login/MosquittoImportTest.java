@@ -5,6 +5,9 @@ package io.mortise.tests.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 
 import io.mortise.cli.Main;
@@ -15,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Imports files in mosquitto's formats, and connects with what they allow. */
 @Tag("system")
@@ -145,6 +152,60 @@ class MosquittoImportTest {
             assertThat(nobody.mayWrite("sensor/ANONYMOUS/data")).isFalse();
         }
         connect("", "ann", "first").close(); // The first login has replaced the hash.
+    }
+
+    /** Each case has a tenant of its own, in which the topic {@code mqtt} does not exist yet. */
+    @ParameterizedTest
+    @CsvSource({
+        "slash, slash, topic /home/#, /home/temp",
+        "dollar, dollar, topic write $aws/#, $aws/things/a",
+        "umlaut, umlaut, topic Grüße/#, Grüße/a",
+        "mail, ann@example.org, pattern %u/#, ann@example.org/temp",
+        "id, id, pattern %c/#, ab:cd/temp",
+        "any, any, topic +/temp, a b/temp"
+    })
+    void aFirstLevelThatNamesNoTopicCanBeWritten(
+            String tenant, String user, String line, String topic) throws Exception {
+        importInto(tenant, user, line);
+
+        var withWill =
+                MqttUser.builder(broker.broker().port("mqtt"), "ab:cd")
+                        .simpleAuth()
+                        .username(user)
+                        .password("first".getBytes(UTF_8))
+                        .applySimpleAuth()
+                        .willPublish()
+                        .topic(topic)
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .applyWillPublish();
+        try (MqttUser device = MqttUser.connect(withWill)) {
+            assertThat(device.mayWrite(topic)).isTrue();
+            assertThat(device.mayWrite("/other/a")).isFalse();
+            assertThat(device.mayWrite("mqtt/a")).isFalse();
+        }
+    }
+
+    @Test
+    void onlyWritersWhoseMessagesCanBeDivertedMayCreateTheCatchAllTopic() throws Exception {
+        importInto("plain", "plain", "topic a.b/#\ntopic read /home/#\ntopic $SYS/broker/#");
+        assertThat(broker.command("acl", "list", "--tenant=plain")).doesNotContain("mqtt");
+
+        importInto("alike", "alike", "topic a.b/#\ntopic a_b/#");
+        try (MqttUser device = connect("", "alike", "first")) {
+            assertThat(List.of("a.b/1", "a_b/1")).allMatch(device::mayWrite);
+        }
+
+        String fleet =
+                IntStream.rangeClosed(0, 1_000)
+                        .mapToObj(it -> "topic write dev-" + it + "/#\n")
+                        .collect(Collectors.joining());
+        assertThat(importFiles(0, "", fleet, "--dry-run")).contains("rules: 2003 can be imported");
+    }
+
+    /** Imports one user with the password "first". */
+    private static void importInto(String tenant, String user, String lines) throws IOException {
+        String hash = passwords.lines().findFirst().orElseThrow().substring("ann".length());
+        importFiles(0, user + hash + "\n", "user " + user + "\n" + lines, "--tenant=" + tenant);
     }
 
     @Test

@@ -161,6 +161,22 @@ class HttpAuthenticatorTest {
         assertThat(logIn(http, "Ann", "secret")).isEqualTo(verdict);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "201, allow, default/ann []",
+        "200, Allow Staff, default/ann [Staff]",
+        "201, DENY, BAD_CREDENTIALS",
+        "201, '', NOT_READY",
+        "202, allow, NOT_READY",
+        "200, Allowed, NOT_READY"
+    })
+    void onlyTheFormatOfRabbitMqAccepts201AndAnyCase(int status, String body, String verdict)
+            throws Exception {
+        answer(status, body);
+        assertThat(logIn(open("format", "form"), "ann", "secret")).isEqualTo(verdict);
+        assertThat(logIn(http, "ann", "secret")).isEqualTo("NOT_READY");
+    }
+
     @Test
     void credentialsResponsesAndGroupsAreBounded() {
         assertThat(logIn(http, "ann", "x".repeat(65_536))).isEqualTo("BAD_CREDENTIALS");

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -47,13 +48,14 @@ record Answer(Result result, @Nullable String user, @Nullable TenantId tenant, S
     /**
      * Parses a JSON object, or the plain text with which services answer RabbitMQ.
      *
+     * @param anyCase whether the result in plain text may have upper-case letters
      * @throws IOException if the body is malformed. The message does not quote the body, because a
      *     service may echo the password
      */
-    static Answer parse(byte[] body) throws IOException {
+    static Answer parse(byte[] body, boolean anyCase) throws IOException {
         String text = new String(body, UTF_8).strip();
         if (!text.startsWith("{")) {
-            return parseText(text);
+            return parseText(text, anyCase);
         }
         try (JsonParser json = JSON.createParser(text)) {
             return parseObject(json);
@@ -63,10 +65,10 @@ record Answer(Result result, @Nullable String user, @Nullable TenantId tenant, S
     }
 
     /** The words after {@code allow} are RabbitMQ's tags, which become groups. */
-    private static Answer parseText(String text) throws IOException {
+    private static Answer parseText(String text, boolean anyCase) throws IOException {
         List<String> words = List.of(text.split("\\s+", -1));
-        return new Answer(
-                result(words.getFirst()), null, null, validNames(words.subList(1, words.size())));
+        String result = anyCase ? words.getFirst().toLowerCase(Locale.ROOT) : words.getFirst();
+        return new Answer(result(result), null, null, validNames(words.subList(1, words.size())));
     }
 
     private static Answer parseObject(JsonParser json) throws IOException {

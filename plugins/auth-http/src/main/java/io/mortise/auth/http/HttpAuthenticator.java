@@ -87,12 +87,16 @@ final class HttpAuthenticator implements ExternalAuthenticator, GroupSource {
         return fields;
     }
 
-    private static Answer answer(HttpResponse<byte[]> response) throws IOException {
-        return switch (response.statusCode()) {
-            case 200 -> Answer.parse(response.body());
-            case 204 -> Answer.of(Answer.Result.ALLOW);
-            default -> throw new IOException("the response has status " + response.statusCode());
-        };
+    /** RabbitMQ's HTTP backend also accepts the status 201, and ignores the result's case. */
+    private Answer answer(HttpResponse<byte[]> response) throws IOException {
+        boolean forRabbitMq = settings.format() == BodyFormat.FORM;
+        int status = response.statusCode();
+        if (status == 200 || (status == 201 && forRabbitMq)) {
+            return Answer.parse(response.body(), forRabbitMq);
+        } else if (status == 204) {
+            return Answer.of(Answer.Result.ALLOW);
+        }
+        throw new IOException("the response has status " + status);
     }
 
     private Verdict verdict(Answer answer, String name) {

@@ -23,6 +23,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLSocketFactory;
@@ -34,6 +35,10 @@ import javax.net.ssl.SSLSocketFactory;
 final class LdapSettings {
     private static final int MAX_SERVERS = 8;
     private static final int MAX_TIMEOUT_SECONDS = 60;
+
+    /** The names that Active Directory accepts beside a DN: NAME@DOMAIN and DOMAIN\NAME. */
+    private static final Pattern LOGON_NAME =
+            Pattern.compile("[^@\\\\=,]+@[^@\\\\=,\\s]+|[^@\\\\=,\\s]+\\\\[^\\\\=,]+");
 
     private final PluginConfig config;
 
@@ -104,15 +109,17 @@ final class LdapSettings {
     /** Returns null if no service account is configured. */
     @Nullable ServiceAccount serviceAccount() {
         requireWith("bindPassword", "bindDn");
-        DN dn = dn("bindDn");
-        if (dn == null) {
+        String name = config.optional("bindDn");
+        if (name == null) {
             return null;
+        } else if (!DN.isValidDN(name) && !LOGON_NAME.matcher(name).matches()) {
+            throw invalid("bindDn", "is not a valid DN, NAME@DOMAIN or DOMAIN\\NAME");
         }
         String password = config.optional("bindPassword");
         if (password == null || password.isEmpty()) {
             throw invalid("bindDn", "needs a 'bindPassword' that is not empty");
         }
-        return new ServiceAccount(dn, password);
+        return new ServiceAccount(name, password);
     }
 
     UserLookup userLookup() {

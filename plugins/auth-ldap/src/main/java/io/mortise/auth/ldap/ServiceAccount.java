@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.auth.ldap;
 
-import com.unboundid.ldap.sdk.DN;
-
-/** The account with which the broker reads users and groups. */
-record ServiceAccount(DN dn, String password) {
+/**
+ * The account with which the broker reads users and groups.
+ *
+ * @param name a DN, or another name that the server accepts in a simple bind
+ */
+record ServiceAccount(String name, String password) {
     @Override
     public String toString() {
-        return dn.toString();
+        return name;
     }
 }

@@ -53,9 +53,9 @@ final class Session implements AutoCloseable {
             connection.bind(
                     account == null
                             ? new SimpleBindRequest()
-                            : new SimpleBindRequest(account.dn(), account.password()));
+                            : new SimpleBindRequest(account.name(), account.password()));
         } catch (LDAPException e) {
-            String reader = account == null ? "anonymous" : account.dn().toString();
+            String reader = account == null ? "anonymous" : account.name();
             throw new LDAPException(
                     e.getResultCode(), "cannot bind as " + reader + ": " + e.getMessage(), e);
         }

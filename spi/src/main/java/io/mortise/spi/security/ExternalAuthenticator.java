@@ -20,7 +20,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>An implementation must time out its requests. If the other system does not answer, it must
  * deny with {@link io.mortise.spi.Reason#NOT_READY}: after an abstention, the client may be
- * admitted as anonymous. It should abstain only for a name that the other system does not know.
+ * admitted as anonymous. That reason also makes clients retry, and raises the alarm {@code
+ * authenticator-unavailable}. It should abstain only for a name that the other system does not
+ * know.
  */
 @ConsumerType
 public interface ExternalAuthenticator extends Authenticator {

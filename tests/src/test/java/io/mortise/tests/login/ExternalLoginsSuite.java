@@ -5,6 +5,8 @@ package io.mortise.tests.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
 import com.rabbitmq.client.AuthenticationFailureException;
@@ -33,8 +35,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +49,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What MQTT, Kafka and AMQP clients see of a shipped plugin that asks another system. The broker
- * admits anonymous clients, and all users have the password {@code secret}.
+ * What MQTT, Kafka, AMQP and HTTP clients see of a shipped plugin that asks another system. The
+ * broker admits anonymous clients, and all users have the password {@code secret}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ExternalLoginsSuite {
@@ -68,6 +76,7 @@ abstract class ExternalLoginsSuite {
 
     private final ResourceLeakDetector.Level leakLevel = ResourceLeakDetector.getLevel();
     private final AtomicInteger clients = new AtomicInteger();
+    private final HttpClient http = HttpClient.newHttpClient();
     private EmbeddedBroker broker;
 
     abstract String pluginId();
@@ -117,6 +126,7 @@ abstract class ExternalLoginsSuite {
                         "protocol-mqtt",
                         "protocol-kafka",
                         "protocol-amqp",
+                        "admin-http",
                         "auth-builtin",
                         pluginId())) {
             String jar = "mortise-%s-%s.jar".formatted(id, System.getProperty("mortise.version"));
@@ -128,6 +138,7 @@ abstract class ExternalLoginsSuite {
     @AfterAll
     void stop() throws Exception {
         ResourceLeakDetector.setLevel(leakLevel);
+        http.shutdownNow();
         try (var _ = broker) {
             closeServer();
         }
@@ -175,23 +186,51 @@ abstract class ExternalLoginsSuite {
         return factory.newConnection();
     }
 
-    private void assertRefused(String user, String password, Mqtt5ConnAckReasonCode code) {
+    private HttpResponse<String> get(String listener, String path, String user, String password)
+            throws IOException, InterruptedException {
+        String login = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
+        URI uri = URI.create("http://127.0.0.1:" + broker.port(listener) + path);
+        return http.send(
+                HttpRequest.newBuilder(uri).header("Authorization", "Basic " + login).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Asserts the refusals of MQTT, AMQP and both HTTP APIs. */
+    private void assertRefused(
+            String user, String password, Mqtt5ConnAckReasonCode code, int status)
+            throws Exception {
         assertThatThrownBy(() -> mqtt(user, password))
                 .isInstanceOfSatisfying(
                         Mqtt5ConnAckException.class,
                         it -> assertThat(it.getMqttMessage().getReasonCode()).isEqualTo(code));
         assertThatThrownBy(() -> amqp(user, password))
                 .isInstanceOf(AuthenticationFailureException.class);
-        try (var producer = kafka(user, password)) {
-            assertThatThrownBy(() -> send(producer, "news"))
-                    .hasCauseInstanceOf(SaslAuthenticationException.class);
-        }
+        assertThat(get("admin", "/api/v1/me", user, password).statusCode()).isEqualTo(status);
+        assertThat(get("amqp-management", "/api/whoami", user, password).statusCode())
+                .isEqualTo(status);
+    }
+
+    private static double closedConnections(KafkaProducer<?, ?> producer) {
+        return producer.metrics().values().stream()
+                .filter(it -> it.metricName().name().equals("connection-close-total"))
+                .mapToDouble(it -> (Double) it.metricValue())
+                .sum();
+    }
+
+    private List<String> alarms() {
+        return broker.administration().health().alarms().stream()
+                .map(it -> it.name() + ": " + it.message())
+                .toList();
     }
 
     @Test
     void wrongAndEmptyPasswordsAreRefusedAndUnknownNamesAreAnonymous() throws Exception {
         addUser("eve", "default");
-        assertRefused("eve", "wrong", Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD);
+        assertRefused("eve", "wrong", Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD, 401);
+        try (var producer = kafka("eve", "wrong")) {
+            assertThatThrownBy(() -> send(producer, "news"))
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
+        }
         assertThatThrownBy(() -> mqtt("eve", "")).isInstanceOf(Mqtt5ConnAckException.class);
         try (MqttUser stranger = mqtt("nobody", PASSWORD)) {
             assertThat(stranger.mayWrite("news")).isTrue();
@@ -243,7 +282,11 @@ abstract class ExternalLoginsSuite {
         try (MqttUser early = mqtt("early", PASSWORD)) {
             stopServer();
             try {
-                assertRefused("late", PASSWORD, Mqtt5ConnAckReasonCode.SERVER_UNAVAILABLE);
+                assertRefused("late", PASSWORD, Mqtt5ConnAckReasonCode.SERVER_UNAVAILABLE, 503);
+                assertThat(alarms()).anyMatch(it -> it.startsWith(loginAlarm()));
+                HttpResponse<String> ready = get("admin", "/health/ready", "", "");
+                assertThat(ready.statusCode()).isEqualTo(200);
+                assertThat(ready.body()).contains("authenticator-unavailable");
                 try (MqttUser stored = mqtt("stored", PASSWORD);
                         var producer = kafka("stored", PASSWORD);
                         Connection connection = amqp("stored", PASSWORD)) {
@@ -260,7 +303,32 @@ abstract class ExternalLoginsSuite {
         try (MqttUser later = mqtt("later", PASSWORD)) {
             assertThat(later.mayWrite("orders")).isTrue();
         }
+        assertThat(alarms()).noneMatch(it -> it.startsWith(loginAlarm()));
         assertThat(allCalls("stored")).isZero();
+    }
+
+    private String loginAlarm() {
+        return "authenticator-unavailable: plugin '" + pluginId() + "' cannot verify logins";
+    }
+
+    @Test
+    @Tag("system") // waits until the cached refusal expires
+    void aKafkaClientRetriesUntilTheOutageEnds() throws Exception {
+        addUser("kim", "default");
+        stopServer();
+        try (var producer = kafka("kim", PASSWORD)) {
+            var sent =
+                    new FutureTask<>(
+                            () -> producer.send(new ProducerRecord<>("orders", "hello")).get());
+            try {
+                Thread.ofVirtual().start(sent);
+                Await.until("a retry", () -> sent.isDone() || closedConnections(producer) > 1);
+                assertThat(sent.isDone()).isFalse();
+            } finally {
+                restartServer();
+            }
+            assertThat(sent.get().hasOffset()).isTrue();
+        }
     }
 
     @Test

@@ -35,6 +35,7 @@ final class PublicHealth {
             case "directory-offline" -> summary("a log directory is out of service");
             case "engine-missing" -> summary("a storage engine that topics need is not running");
             case "keys-stale" -> summary("an authentication plugin needs attention");
+            case "authenticator-unavailable" -> summary("an external login service is failing");
             case "data-damaged" -> summary("stored data is damaged");
             case "old-transaction" -> summary("a transaction has been open for a long time");
             case "source-incomplete" ->

@@ -152,7 +152,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             this.plugins = core.plugins();
             NodeParts.limitClients(listeners, memory, environment, closings);
             plugins.shareWith(new BrokerNodeBundles(link));
-            BrokerSecurity security = NodeParts.security(options, environment, closings);
+            BrokerSecurity security = NodeParts.security(options, core, closings);
             security.syncLoginsWith(
                     (executor, login) -> uplink.sync(() -> executor.execute(login)));
             this.readiness = new Readiness(plugins);

@@ -128,9 +128,9 @@ final class NodeParts {
     }
 
     /** Creates the security services, which write no metadata by themselves. */
-    static BrokerSecurity security(
-            BrokerOptions options, PluginEnvironment environment, Closings closings) {
-        return closings.add(
+    static BrokerSecurity security(BrokerOptions options, NodeCore node, Closings closings) {
+        PluginEnvironment environment = node.environment();
+        var security =
                 new BrokerSecurity(
                         environment.metadata(),
                         environment.scheduler(),
@@ -138,8 +138,9 @@ final class NodeParts {
                         environment.random(),
                         environment.metrics().kernel(),
                         options.config().anonymous(),
-                        new BackgroundThreads("mortise-login")),
-                BrokerSecurity::close);
+                        new BackgroundThreads("mortise-login"));
+        node.alarms().add(AlarmKind.AUTHENTICATOR_UNAVAILABLE, () -> security.outages().stream());
+        return closings.add(security, BrokerSecurity::close);
     }
 
     /** Opens the listeners and the plugin host. See {@link #listeners} for {@code passive}. */

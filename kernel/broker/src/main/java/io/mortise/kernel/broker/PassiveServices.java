@@ -64,7 +64,7 @@ final class PassiveServices {
         this.node = node;
         this.plugins = node.core().plugins();
 
-        this.security = NodeParts.security(node.options(), environment, closings);
+        this.security = NodeParts.security(node.options(), node.core(), closings);
         this.console =
                 new ConsoleAccess(
                         node.core().files(),

@@ -183,7 +183,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
 
     @Override
     public BrokerSecurity openSecurity() {
-        return NodeParts.security(options, core.environment(), closings);
+        return NodeParts.security(options, core, closings);
     }
 
     @Override

@@ -77,6 +77,10 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
         }
     }
 
+    List<String> outages() {
+        return links.stream().flatMap(link -> link.outages().stream()).toList();
+    }
+
     boolean acceptsTokens() {
         return links.stream().anyMatch(ChainLink::judgesTokens);
     }

@@ -181,6 +181,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         return chain;
     }
 
+    /** Describes the outages of the systems that authenticators ask. Does not block. */
+    public List<String> outages() {
+        return chain.outages();
+    }
+
     /** Returns the number of authenticators. */
     public int authenticators() {
         return chain.size();

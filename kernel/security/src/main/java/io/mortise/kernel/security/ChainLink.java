@@ -21,6 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -48,12 +50,19 @@ final class ChainLink {
     private final boolean usesClientDetails;
     private final @Nullable ExternalCalls externalCalls;
     private final @Nullable GroupSource groupSource;
+
+    // Logins and lookups may use different endpoints, so each can fail while the other works.
+    private final Outage loginOutage;
+    private final Outage lookupOutage;
+
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
     private boolean closed;
 
     ChainLink(String pluginId, Authenticator authenticator, Scheduler scheduler, Clock clock) {
         this.pluginId = pluginId;
         this.authenticator = authenticator;
+        this.loginOutage = new Outage(clock);
+        this.lookupOutage = new Outage(clock);
         this.judgesEveryone = authenticator.judgesEveryone();
         this.scramIterations =
                 authenticator instanceof ProofAuthenticator it ? it.scramIterations() : 0;
@@ -63,10 +72,7 @@ final class ChainLink {
             this.usesClientDetails = external.usesClientDetails();
             this.externalCalls =
                     new ExternalCalls(
-                            it -> ask(() -> external.authenticate(it), STOPPED, FAILED, it),
-                            external.maxConcurrentCalls(),
-                            scheduler,
-                            clock);
+                            this::askExternally, external.maxConcurrentCalls(), scheduler, clock);
         } else {
             this.usesClientDetails = true;
             this.externalCalls = null;
@@ -101,7 +107,12 @@ final class ChainLink {
                 throw new IOException("the plugin has been stopped");
             }
             thread.setContextClassLoader(authenticator.getClass().getClassLoader());
-            return groupSource.groups(user);
+            Set<String> groups = groupSource.groups(user);
+            lookupOutage.succeeded();
+            return groups;
+        } catch (IOException | RuntimeException | LinkageError e) {
+            lookupOutage.failed();
+            throw e;
         } finally {
             thread.setContextClassLoader(before);
             inUse.readLock().unlock();
@@ -119,6 +130,33 @@ final class ChainLink {
                 Verdict.ABSTAIN,
                 FAILED,
                 credentials);
+    }
+
+    /** A denial does not end an outage, because a plugin may deny without asking its system. */
+    private Verdict askExternally(Credentials credentials) {
+        Verdict verdict =
+                ask(() -> authenticator.authenticate(credentials), STOPPED, FAILED, credentials);
+        Refusal refusal = verdict.refusal();
+        if (refusal == null) {
+            loginOutage.succeeded();
+        } else if (refusal.reason() == Reason.NOT_READY) {
+            loginOutage.failed();
+        }
+        return verdict;
+    }
+
+    /** Describes what currently fails in the authenticator's external system. */
+    List<String> outages() {
+        List<String> effects = new ArrayList<>();
+        if (loginOutage.isActive()) {
+            effects.add("cannot verify logins, which are refused");
+        }
+        if (lookupOutage.isActive()) {
+            effects.add("cannot look up groups, so connected users keep their rights");
+        }
+        return effects.stream()
+                .map(it -> "plugin '%s' %s. The log shows the cause".formatted(pluginId, it))
+                .toList();
     }
 
     private <T> T ask(Supplier<T> question, T whenClosed, T whenFailed, Credentials credentials) {

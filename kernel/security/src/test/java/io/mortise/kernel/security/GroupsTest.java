@@ -247,6 +247,36 @@ class GroupsTest extends SecurityFixture {
         assertThat(directory.logins).isEqualTo(logins);
     }
 
+    @Test
+    void anOutageLastsUntilARequestOfTheSameKindSucceeds() {
+        connectAnn();
+        assertThat(judged("ann", "wrong")).isEqualTo("BAD_CREDENTIALS");
+        assertThat(security.outages()).isEmpty();
+
+        directory.down = true;
+        pass(31);
+        assertThat(security.outages()).singleElement().asString().contains("'directory'", "groups");
+        assertThat(judged("ann", "secret")).isEqualTo("NOT_READY");
+        assertThat(security.outages()).hasSize(2);
+
+        directory.down = false;
+        pass(16);
+        assertThat(security.outages()).singleElement().asString().contains("logins");
+        connectAnn();
+        assertThat(security.outages()).isEmpty();
+    }
+
+    @Test
+    void anOutageWithoutFurtherRequestsExpires() {
+        directory.down = true;
+        assertThat(judged("ann", "secret")).isEqualTo("NOT_READY");
+
+        pass(TimeUnit.NANOSECONDS.toSeconds(Outage.EXPIRY_NANOS) - 1);
+        assertThat(security.outages()).hasSize(1);
+        pass(1);
+        assertThat(security.outages()).isEmpty();
+    }
+
     /** Comes last in the chain, like auth-builtin. */
     private final class StoredOnly implements Authenticator {
         @Override

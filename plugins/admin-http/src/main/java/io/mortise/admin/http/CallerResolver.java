@@ -4,11 +4,18 @@ package io.mortise.admin.http;
 
 import io.mortise.connections.http.Authorization;
 import io.mortise.connections.http.LoginGate;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Security;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
 import org.jspecify.annotations.Nullable;
@@ -34,20 +41,14 @@ record CallerResolver(Administration administration, Security security, Connecti
             decision.admitPublic();
             return;
         }
-        Consumer<@Nullable Caller> conclude =
-                caller -> {
-                    if (caller == null) {
-                        decision.refuse(Responses.unauthorized());
-                    } else {
-                        decision.admit(caller);
-                    }
-                };
         Authorization shown = Authorization.of(request);
         Caller known = shown == null ? null : known(shown);
-        if (shown == null || known != null) {
-            conclude.accept(known);
+        if (shown == null) {
+            decision.refuse(Responses.unauthorized());
+        } else if (known != null) {
+            decision.admit(known);
         } else {
-            authenticate(shown, conclude);
+            authenticate(shown, decision::admit, decision::refuse);
         }
     }
 
@@ -64,14 +65,33 @@ record CallerResolver(Administration administration, Security security, Connecti
     }
 
     /**
-     * Passes the credentials to the broker's authenticators. Calls {@code callback} with the
-     * caller, or with null if authentication fails, but never before this method returns.
+     * Passes the credentials to the broker's authenticators. Calls one of the callbacks, but never
+     * before this method returns.
+     *
+     * @param refused takes the error response
      */
-    void authenticate(Authorization shown, Consumer<@Nullable Caller> callback) {
-        shown.authenticate(
-                security,
-                connection,
-                user -> callback.accept(user == null ? null : new Caller(user, host())));
+    void authenticate(
+            Authorization shown, Consumer<Caller> admitted, Consumer<FullHttpResponse> refused) {
+        Channel channel = connection.channel();
+        security.authenticate(
+                new Credentials(shown.user(), shown.secret(), "", "http", connection.remote()),
+                () -> !channel.isActive(),
+                channel.eventLoop(),
+                (@Nullable Admission admission, @Nullable Refusal refusal) -> {
+                    if (admission != null && !admission.principal().anonymous()) {
+                        admitted.accept(new Caller(admission.principal(), host()));
+                    } else {
+                        refused.accept(errorResponse(shown, refusal));
+                    }
+                });
+    }
+
+    /** An unknown token gets 401 even if no authenticator runs, so that its session ends. */
+    private static FullHttpResponse errorResponse(Authorization shown, @Nullable Refusal refusal) {
+        return shown.user() != null && refusal != null && refusal.remedy() == Remedy.RETRY_LATER
+                ? Responses.problem(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, refusal.reason(), refusal.message())
+                : Responses.unauthorized();
     }
 
     private String host() {

@@ -114,20 +114,16 @@ final class EventStream {
         }
         Caller known = callers.known(shown);
         if (known == null) {
-            callers.authenticate(shown, this::ask);
+            callers.authenticate(shown, this::ask, this::end);
         } else {
             ask(known);
         }
     }
 
-    private void ask(@Nullable Caller caller) {
-        if (caller == null) {
-            end(Responses.unauthorized());
-        } else {
-            callers.administration()
-                    .follow(caller, request, after)
-                    .thenAcceptAsync(this::answered, context.executor());
-        }
+    private void ask(Caller caller) {
+        callers.administration()
+                .follow(caller, request, after)
+                .thenAcceptAsync(this::answered, context.executor());
     }
 
     private void answered(Event event) {

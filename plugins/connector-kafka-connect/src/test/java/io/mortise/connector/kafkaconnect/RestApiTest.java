@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.kernel.broker.EmbeddedBroker;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,8 +57,12 @@ final class RestApiTest {
 
     private static HttpResponse<String> send(String method, String path, String body, String secret)
             throws Exception {
-        String basic = Base64.getEncoder().encodeToString(("token:" + secret).getBytes(UTF_8));
-        int port = broker.broker().port("kafka-connect");
+        return send(broker.broker().port("kafka-connect"), "token:" + secret, method, path, body);
+    }
+
+    private static HttpResponse<String> send(
+            int port, String login, String method, String path, String body) throws Exception {
+        String basic = Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
         return CLIENT.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                         .header("Authorization", "Basic " + basic)
@@ -84,6 +89,21 @@ final class RestApiTest {
         assertThat(response.statusCode()).isEqualTo(401);
         assertThat(response.headers().firstValue("Connection")).contains("close");
         assertThat(response.body()).contains("\"error_code\":401", "admin.token");
+    }
+
+    @Test
+    void aPasswordThatCannotBeVerifiedIsRetriable(@TempDir Path data) throws Exception {
+        try (EmbeddedBroker withoutAuthenticator =
+                EmbeddedBroker.builder(data)
+                        .plugins("storage-segment", PLUGIN)
+                        .config("security: {anonymous: false}")
+                        .start()) {
+            int port = withoutAuthenticator.port("kafka-connect");
+            assertThat(send(port, "ann:secret", "GET", "/connectors", "").statusCode())
+                    .isEqualTo(503);
+            assertThat(send(port, "token:guess", "GET", "/connectors", "").statusCode())
+                    .isEqualTo(401);
+        }
     }
 
     @Test

@@ -5,11 +5,16 @@ package io.mortise.connector.kafkaconnect.rest;
 
 import io.mortise.connections.http.Authorization;
 import io.mortise.connections.http.LoginGate;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -29,12 +34,34 @@ record RestLogin(Administration administration, Security security, Connection co
         Authorization shown = Authorization.of(request);
         if (shown == null) {
             conclude(null, decision);
-        } else if ((shown.user() == null || TOKEN_USER.equals(shown.user()))
-                && administration.authorized(shown.secret(), connection)) {
+        } else if (isToken(shown) && administration.authorized(shown.secret(), connection)) {
             conclude(Caller.OWNER.principal(), decision);
         } else {
-            shown.authenticate(security, connection, user -> conclude(user, decision));
+            authenticate(shown, decision);
         }
+    }
+
+    private static boolean isToken(Authorization shown) {
+        return shown.user() == null || TOKEN_USER.equals(shown.user());
+    }
+
+    private void authenticate(Authorization shown, LoginGate.Decision<Caller> decision) {
+        Channel channel = connection.channel();
+        security.authenticate(
+                new Credentials(shown.user(), shown.secret(), "", "http", connection.remote()),
+                () -> !channel.isActive(),
+                channel.eventLoop(),
+                (@Nullable Admission admission, @Nullable Refusal refusal) -> {
+                    if (refusal != null
+                            && refusal.remedy() == Remedy.RETRY_LATER
+                            && !isToken(shown)) {
+                        decision.refuse(Answer.error(503, refusal.message()).response());
+                    } else if (admission == null || admission.principal().anonymous()) {
+                        conclude(null, decision);
+                    } else {
+                        conclude(admission.principal(), decision);
+                    }
+                });
     }
 
     private void conclude(@Nullable Principal user, LoginGate.Decision<Caller> decision) {

@@ -8,6 +8,7 @@ import io.mortise.connections.sasl.SaslExchange;
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
@@ -289,11 +290,6 @@ public final class Identity {
                 return;
             }
             Refusal refusal = admitted(connection, logins.limited(admission));
-            if (refusal != null && refusal.reason() == Reason.QUOTA_EXCEEDED) {
-                // Clients retry after a disconnect, but give up after a failed authentication.
-                connection.fail(refusal.message());
-                return;
-            }
             if (refusal != null) {
                 refused(refusal);
                 return;
@@ -306,7 +302,10 @@ public final class Identity {
 
         @Override
         public void refused(Refusal refusal) {
-            if (!connection.closed()) {
+            if (refusal.remedy() == Remedy.RETRY_LATER) {
+                // Clients retry after a disconnect, but give up after a failed authentication.
+                connection.fail(refusal.message());
+            } else if (!connection.closed()) {
                 outcome.completed(new byte[0], refusal);
             }
         }

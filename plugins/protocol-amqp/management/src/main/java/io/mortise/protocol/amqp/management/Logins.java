@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.connections.http.Authorization;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
@@ -39,7 +40,7 @@ public final class Logins {
      * Authenticates a request. Blocks.
      *
      * @param authorization the header, or null
-     * @throws ApiException 401
+     * @throws ApiException 401, or 503 if a password cannot be verified now
      */
     Caller login(@Nullable String authorization, InetSocketAddress remote, EventLoop loop) {
         Authorization shown = Authorization.parse(authorization);
@@ -49,7 +50,7 @@ public final class Logins {
         String name = shown.user();
         byte[] password = shown.secret();
         if (name == null) {
-            return caller(authenticate(null, password, remote), "", remote, loop);
+            return caller(authenticate(null, password, remote).principal(), "", remote, loop);
         }
         // As for AMQP, default credentials from this machine may log in anonymously.
         boolean nobody =
@@ -58,10 +59,15 @@ public final class Logins {
                         && isLoopback(remote);
         Principal principal = null;
         if (!nobody || !users.isEmpty()) { // skip the slow hash if no user exists
-            principal = authenticate(name, password, remote);
+            Outcome outcome = authenticate(name, password, remote);
+            Refusal refusal = outcome.refusal();
+            if (!nobody && refusal != null && refusal.remedy() == Remedy.RETRY_LATER) {
+                throw new ApiException(503, "service_unavailable", refusal.message());
+            }
+            principal = outcome.principal();
         }
         if (principal == null && nobody) {
-            principal = authenticate(null, null, remote);
+            principal = authenticate(null, null, remote).principal();
         }
         return caller(principal, name, remote, loop);
     }
@@ -103,17 +109,22 @@ public final class Logins {
         return remote.getAddress() != null && remote.getAddress().isLoopbackAddress();
     }
 
-    /** Returns the principal, or null if refused. Unknown credentials never count as anonymous. */
-    private @Nullable Principal authenticate(
+    /** The result of a login. Both components are null for credentials that nobody knows. */
+    private record Outcome(@Nullable Principal principal, @Nullable Refusal refusal) {}
+
+    /** Unknown credentials never count as anonymous. */
+    private Outcome authenticate(
             @Nullable String name, byte @Nullable [] password, InetSocketAddress remote) {
-        CompletableFuture<@Nullable Principal> judged = new CompletableFuture<>();
+        CompletableFuture<Outcome> judged = new CompletableFuture<>();
         security.authenticate(
                 new Credentials(name, password, "", "amqp", remote),
                 Runnable::run,
-                (@Nullable Admission admission, @Nullable Refusal _) ->
-                        judged.complete(admission == null ? null : admission.principal()));
-        Principal principal = judged.join();
-        boolean unknown = principal != null && principal.anonymous() && password != null;
-        return unknown ? null : principal;
+                (@Nullable Admission admission, @Nullable Refusal refusal) -> {
+                    Principal principal = admission == null ? null : admission.principal();
+                    boolean unknown =
+                            principal != null && principal.anonymous() && password != null;
+                    judged.complete(new Outcome(unknown ? null : principal, refusal));
+                });
+        return judged.join();
     }
 }

@@ -175,6 +175,26 @@ class QueueArgumentsTest {
     }
 
     @Test
+    void aFailedCommitAcknowledgesNothing() throws Exception {
+        String source = declare(Map.of());
+        String target = declare(Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        publish(source, "moved");
+        publish(target, "a");
+        Channel transaction = fresh();
+        transaction.txSelect();
+        GetResponse taken = transaction.basicGet(source, false);
+        transaction.basicPublish("", target, null, taken.getBody());
+        transaction.basicAck(taken.getEnvelope().getDeliveryTag(), false);
+
+        assertThatThrownBy(transaction::txCommit)
+                .rootCause()
+                .hasMessageContaining("partial tx completion");
+
+        await(() -> channel.messageCount(source) == 1);
+        assertThat(take(source)).containsExactly("moved");
+    }
+
+    @Test
     void urgentMessagesGoFirst() throws Exception {
         inOrder(declare(Map.of("x-max-priority", 5)), "5", "9", "3", "3", "0", "none");
         Map<String, Object> quorum = Map.of("x-queue-type", "quorum");

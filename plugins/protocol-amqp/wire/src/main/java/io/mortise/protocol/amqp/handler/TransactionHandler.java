@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles the classes tx and confirm, which are mutually exclusive on a channel. A commit applies
- * the pending publishes and settlements and is answered when all are durable. As in RabbitMQ, it is
- * not atomic across queues.
+ * Handles the classes tx and confirm, which are mutually exclusive on a channel. A commit stores
+ * the pending messages, then applies the settlements, and is answered when all are durable. As in
+ * RabbitMQ, it is not atomic across queues. The order ensures that a failed commit settles nothing.
  */
 final class TransactionHandler {
     private final PublishHandler publish;
@@ -52,6 +52,19 @@ final class TransactionHandler {
 
     void onCommit(ClientChannel channel, TxCommit method) {
         Transaction transaction = transaction(channel);
+        Steps.then(
+                channel,
+                method,
+                store(channel, transaction),
+                _ ->
+                        Steps.then(
+                                channel,
+                                method,
+                                settle(channel, transaction),
+                                _ -> channel.send(new TxCommitOk())));
+    }
+
+    private CompletableFuture<Void> store(ClientChannel channel, Transaction transaction) {
         List<CompletableFuture<?>> steps = new ArrayList<>();
         List<Held> messages = transaction.takeMessages();
         try {
@@ -59,19 +72,23 @@ final class TransactionHandler {
         } finally {
             messages.forEach(message -> message.body().release());
             List<Registration> memory = messages.stream().map(Held::memory).toList();
-            CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((_, _) -> memory.forEach(Registration::close));
+            allOf(steps).whenComplete((_, _) -> memory.forEach(Registration::close));
         }
+        return allOf(steps);
+    }
+
+    private static CompletableFuture<Void> settle(ClientChannel channel, Transaction transaction) {
+        List<CompletableFuture<?>> steps = new ArrayList<>();
         channel.settling();
         for (ChannelConsumer consumer : transaction.settle()) {
             steps.add(consumer.consumer().settled().toCompletableFuture());
         }
         channel.settled();
-        Steps.then(
-                channel,
-                method,
-                CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)),
-                _ -> channel.send(new TxCommitOk()));
+        return allOf(steps);
+    }
+
+    private static CompletableFuture<Void> allOf(List<CompletableFuture<?>> steps) {
+        return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
     }
 
     void onRollback(ClientChannel channel) {

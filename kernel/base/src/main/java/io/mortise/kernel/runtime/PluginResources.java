@@ -41,6 +41,7 @@ public final class PluginResources {
     private final WeakReference<@Nullable ClassLoader> loader;
     private final Set<Handle> open = ConcurrentHashMap.newKeySet();
     private volatile boolean released;
+    private volatile boolean checksStorage;
 
     private PluginResources(@Nullable ClassLoader loader) {
         this.loader = new WeakReference<>(loader);
@@ -80,6 +81,16 @@ public final class PluginResources {
             }
         }
         return NONE;
+    }
+
+    /** Records that the run checks the quota of stored bytes itself. No effect on {@link #NONE}. */
+    public void noteStorageCheck() {
+        checksStorage = !loader.refersTo(null);
+    }
+
+    /** Returns true after {@link #noteStorageCheck}. */
+    public boolean checksStorage() {
+        return checksStorage;
     }
 
     /** Returns a registration that is closed when the run ends, if not before. */

@@ -152,6 +152,9 @@ public final class TenantQuotas implements Quotas, Registration {
         private final AtomicBoolean closed = new AtomicBoolean();
         private volatile Registration tracking = PluginResources.UNTRACKED;
 
+        /** Only saves lookups, so it needs no synchronization. */
+        private boolean hasCheckedStorage;
+
         Handle(TenantQuota tenant, boolean counted) {
             this.tenant = tenant;
             this.counted = counted;
@@ -169,6 +172,10 @@ public final class TenantQuotas implements Quotas, Registration {
 
         @Override
         public @Nullable Refusal checkStorage() {
+            if (!hasCheckedStorage) {
+                hasCheckedStorage = true;
+                PluginResources.ofCaller().noteStorageCheck();
+            }
             return TenantQuotas.this.checkStorage(tenant);
         }
 

@@ -27,10 +27,14 @@ public final class ClientPublisher implements PublishingClient {
     private @Nullable PublishingClient authorized;
     private @Nullable Runnable settled;
     private int stalls;
-    private boolean checksStorage = true;
 
     /** The publishing client. */
     public interface Client extends Security.Client {
+        /** Returns true if the protocol has checked the quota of stored bytes for its messages. */
+        default boolean checksStorage() {
+            return false;
+        }
+
         /** See {@link PublishingClient#origin}. */
         default byte @Nullable [] origin() {
             return null;
@@ -79,7 +83,7 @@ public final class ClientPublisher implements PublishingClient {
     public boolean admit(Message message, @Nullable PublishCallback callback) {
         Principal principal = principal();
         boolean deletes = message.retained() && !message.payload().isReadable();
-        if (!checksStorage || deletes || principal.isBroker()) {
+        if (client.checksStorage() || deletes || principal.isBroker()) {
             return true;
         }
         Refusal full = context.delivery.services().storageQuota().check(principal.tenant());
@@ -91,11 +95,6 @@ public final class ClientPublisher implements PublishingClient {
             context.turn.loop().execute(() -> callback.completed(full));
         }
         return false;
-    }
-
-    /** See {@link io.mortise.spi.broker.Publisher#skipStorageCheck}. */
-    void skipStorageCheck() {
-        checksStorage = false;
     }
 
     private PublishingClient withoutRules() {

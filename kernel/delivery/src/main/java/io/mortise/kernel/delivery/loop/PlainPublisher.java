@@ -29,7 +29,9 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
     private final String host;
     private final Runnable publishable;
     private final ClientPublisher publisher;
+    private final PluginResources owner;
     private Registration tracking = PluginResources.UNTRACKED;
+    private boolean skipsStorageCheck;
     private boolean closed;
 
     /** See {@link io.mortise.spi.broker.Messages#publisher}. */
@@ -45,7 +47,8 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
         this.host = host;
         this.publishable = publishable;
         this.publisher = new ClientPublisher(context, this);
-        this.tracking = PluginResources.of(publishable).track(loop, this::close);
+        this.owner = PluginResources.of(publishable);
+        this.tracking = owner.track(loop, this::close);
     }
 
     @Override
@@ -94,7 +97,13 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
 
     @Override
     public void skipStorageCheck() {
-        publisher.skipStorageCheck();
+        skipsStorageCheck = true;
+    }
+
+    /** A bundle that was compiled before {@link #skipStorageCheck} existed cannot call it. */
+    @Override
+    public boolean checksStorage() {
+        return skipsStorageCheck || owner.checksStorage();
     }
 
     @Override

@@ -255,7 +255,7 @@ final class ConnectionHandler {
                                     connection.loop().executor(),
                                     connection.gate()::publishable);
             // PublishHandler checks each message on arrival. A later refusal could split a
-            // transaction, whose acknowledgements would still be applied.
+            // transaction.
             publisher.skipStorageCheck();
             return new TracedPublisher(publisher, broker.tracing(), connection);
         } catch (RefusedException refused) {

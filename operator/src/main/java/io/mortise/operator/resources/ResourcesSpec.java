@@ -166,7 +166,7 @@ record ResourcesSpec(
 
     /**
      * A merge patch, such as that of a client-side {@code helm upgrade}, leaves no trace of a
-     * dropped field. It can be told from an omitted one only if the spec says that none is omitted.
+     * dropped field. The operator can detect the loss only if the spec lists the field as required.
      */
     private static void checkRequiredRuleFields(JsonNode spec, List<FieldProblem> problems) {
         JsonNode required = spec.path(REQUIRED_RULE_FIELDS);

@@ -216,20 +216,11 @@ final class BrokerNodeService implements AutoCloseable {
                                     term,
                                     timeoutSeconds,
                                     authenticators)),
-                    channel ->
-                            loop.eventLoop()
-                                    .register(channel)
-                                    .addListener(
-                                            registered -> {
-                                                if (registered.isSuccess()) {
-                                                    take(channel);
-                                                }
-                                            }));
+                    channel -> loop.adopt(channel, this::take));
         }
 
         /** The node may have given this connection up, so it counts only from its first request. */
         private void take(Channel channel) {
-            loop.track(channel);
             var next =
                     new NodeStream(
                             channel,

@@ -13,6 +13,7 @@ import io.netty.channel.socket.SocketChannel;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One event loop for sockets that belong to the kernel rather than to a plugin. Thread-safe. */
 public final class DedicatedLoop implements AutoCloseable {
@@ -50,6 +51,21 @@ public final class DedicatedLoop implements AutoCloseable {
      */
     public void track(Channel channel) {
         channels.add(channel);
+    }
+
+    /**
+     * Registers and tracks a channel, and passes it to {@code user} on this loop if that succeeds.
+     */
+    public void adopt(Channel channel, Consumer<Channel> user) {
+        eventLoop()
+                .register(channel)
+                .addListener(
+                        registered -> {
+                            if (registered.isSuccess()) {
+                                track(channel);
+                                user.accept(channel);
+                            }
+                        });
     }
 
     /**

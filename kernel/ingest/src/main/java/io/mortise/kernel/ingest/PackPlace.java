@@ -7,7 +7,10 @@ import io.mortise.kernel.record.PackId;
 
 import java.util.concurrent.CompletionStage;
 
-/** Where a lane puts its packs, and at which pace. Thread-safe; no method blocks. */
+/**
+ * The storage for a lane's packs, with its limits on their size and rate. Thread-safe; no method
+ * blocks.
+ */
 public interface PackPlace {
 
     boolean isReady();

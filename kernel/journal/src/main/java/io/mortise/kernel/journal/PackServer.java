@@ -97,21 +97,10 @@ final class PackServer implements AutoCloseable {
                         .equals(new StreamHello(group, cluster.members().roster().group()))) {
             return new PeerLink.StreamAnswer(new byte[0], null);
         }
-        return new PeerLink.StreamAnswer(
-                hello,
-                channel ->
-                        loop.eventLoop()
-                                .register(channel)
-                                .addListener(
-                                        registered -> {
-                                            if (registered.isSuccess()) {
-                                                serve(channel);
-                                            }
-                                        }));
+        return new PeerLink.StreamAnswer(hello, channel -> loop.adopt(channel, this::serve));
     }
 
     private void serve(Channel channel) {
-        loop.track(channel);
         var stream = new NodeStream(channel, () -> true, FeatureLevel.JOURNAL_GROUPS::number);
         streams.add(stream);
         stream.onClose(() -> streams.remove(stream));

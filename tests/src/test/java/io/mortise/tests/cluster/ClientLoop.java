@@ -32,6 +32,7 @@ final class ClientLoop {
     private final Client client;
     private final Recorder recorder;
     private final Thread thread;
+    private volatile Duration stepInterval = STEP_INTERVAL;
     private volatile boolean opened;
     private volatile boolean bursting;
     private volatile boolean lingering;
@@ -69,7 +70,7 @@ final class ClientLoop {
     /** Repeats a step until the loop is stopped or the step throws. */
     void repeat(Step step) throws Exception {
         opened = true;
-        while (pause(bursting ? BURST_INTERVAL : STEP_INTERVAL)) {
+        while (pause(bursting ? BURST_INTERVAL : stepInterval)) {
             step.run();
         }
     }
@@ -91,6 +92,10 @@ final class ClientLoop {
     /** Returns false if the loop is stopped. */
     private boolean pause(Duration duration) throws InterruptedException {
         return !stopRequested.await(duration.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    void setStepInterval(Duration interval) {
+        stepInterval = interval;
     }
 
     /** While a loop bursts, it hardly pauses between its steps. */

@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -80,6 +81,11 @@ final class FaultRun implements AutoCloseable {
         awaitAll("the consumers to open", it -> !it.consumesLive() || it.consumer().hasOpened());
         workloads.forEach(it -> it.publisher().start());
         awaitProgress(recordFault("the start"));
+    }
+
+    /** Sets the pause after each step of a publisher, which holds between bursts. */
+    void pacePublishers(Duration interval) {
+        workloads.forEach(it -> it.publisher().setStepInterval(interval));
     }
 
     /**

@@ -11,11 +11,15 @@ import io.mortise.tests.cluster.History.Fault;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +38,9 @@ class JournalFaultPairsTest {
     private static final int NODES = 3 + BROKER_NODES + GROUPS * ClusterProcesses.GROUP_SIZE;
     private static final int SLOW_FORCE_MILLIS = 300;
 
+    /** Leaves a small machine the time to restart nodes. Each fault still meets a burst. */
+    private static final Duration STEP_INTERVAL = Duration.ofSeconds(1);
+
     private enum Victim {
         ACTIVE_NODE,
         BROKER_NODE,
@@ -42,7 +49,7 @@ class JournalFaultPairsTest {
         SECOND_LEADER
     }
 
-    private enum Kind {
+    enum Kind {
         KILL,
         SUSPENSION,
         CUT
@@ -65,8 +72,27 @@ class JournalFaultPairsTest {
     private ClusterProcesses cluster;
     private FaultRun run;
 
+    @ParameterizedTest
+    @EnumSource
+    void everyGuaranteeHoldsWhileTwoNodesFail(Kind kind) throws Throwable {
+        check(
+                () -> {
+                    for (List<Victim> pair : PAIRS) {
+                        play(kind, pair);
+                    }
+                });
+    }
+
     @Test
-    void everyGuaranteeHolds() throws Exception {
+    void everyGuaranteeHoldsAcrossPowerLosses() throws Throwable {
+        check(
+                () -> {
+                    losePower();
+                    losePower();
+                });
+    }
+
+    private void check(Executable faults) throws Throwable {
         String config =
                 """
                   storage-directory: {path: '%s'}
@@ -91,13 +117,8 @@ class JournalFaultPairsTest {
             network.start();
             cluster.start().awaitGroups(GROUPS);
             run.start(postgres, directory);
-            losePower();
-            for (Kind kind : Kind.values()) {
-                for (List<Victim> pair : PAIRS) {
-                    play(kind, pair);
-                }
-            }
-            losePower();
+            run.pacePublishers(STEP_INTERVAL);
+            faults.execute();
             run.stopAndCheck();
         }
     }

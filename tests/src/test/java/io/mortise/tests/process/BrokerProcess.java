@@ -54,6 +54,7 @@ public final class BrokerProcess implements AutoCloseable {
     private final int grpcPort;
     private final String moreConfig;
     private List<String> tracer = List.of();
+    private boolean optimizes = Boolean.getBoolean("mortise.deep");
     private Process process;
     private int lives;
 
@@ -145,6 +146,11 @@ public final class BrokerProcess implements AutoCloseable {
         return this;
     }
 
+    /** Lives begun from now on use only the JVM's quick compiler, also in a deep test. */
+    public void disableOptimizingCompiler() {
+        optimizes = false;
+    }
+
     /** Starts it and waits until it says that it is ready. */
     public BrokerProcess start() throws IOException, InterruptedException {
         launch();
@@ -202,7 +208,7 @@ public final class BrokerProcess implements AutoCloseable {
         }
         builder.environment()
                 .merge("MORTISE_JAVA_OPTS", HEAP, (inherited, heap) -> heap + " " + inherited);
-        if (!Boolean.getBoolean("mortise.deep")) {
+        if (!optimizes) {
             // The broker does not live long enough to gain from the optimizing compiler.
             builder.environment().put("MORTISE_JAVA_OPTS", HEAP + " -XX:TieredStopAtLevel=1");
         }

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Prints the figures of journal groups for bench/RESULTS.md. The object store is a directory. */
 @Tag("system")
@@ -32,8 +33,16 @@ class JournalLoadTest {
     private static final int MB = 1 << 20;
     private static final int BATCH_BYTES = 16_000;
     private static final int RECORD_BYTES = 1_000;
-    private static final int SECONDS = 10;
+    private static final int REQUESTS_PER_SECOND = 25;
+    private static final int FEW_BATCHES = 4;
+    private static final int MANY_BATCHES = 48;
+    private static final int SECONDS = 15;
     private static final int PAIRS = 3;
+    private static final int CYCLE_SECONDS = 15;
+
+    /** The five requests that one producer keeps in flight cannot fill the links of two groups. */
+    private static final int PRODUCERS = 4;
+
     private static final Map<String, Map<String, String>> TOPICS =
             Map.of("members", Map.of(), "journal", EmbeddedGroup.JOURNALED);
     private static final List<String> PATHS = List.of("members", "journal");
@@ -91,13 +100,10 @@ class JournalLoadTest {
                                             .orElseThrow()));
             for (int pair = 0; pair <= PAIRS; pair++) {
                 for (String path : PATHS) {
-                    try (var load =
-                            PacedLoad.kafka(writer.kafkaPort(), "load", path, BATCH_BYTES)) {
-                        Cost low = measure(cluster, api, path, load, pair == 0 ? 800 : 300);
-                        Cost high = measure(cluster, api, path, load, 1_200);
-                        if (pair > 0) {
-                            roles.forEach((role, id) -> print(path, role, id, low, high));
-                        }
+                    Cost low = measure(cluster, api, path, pair == 0 ? MANY_BATCHES : FEW_BATCHES);
+                    Cost high = measure(cluster, api, path, MANY_BATCHES);
+                    if (pair > 0) {
+                        roles.forEach((role, id) -> print(path, role, id, low, high));
                     }
                 }
             }
@@ -113,14 +119,22 @@ class JournalLoadTest {
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
     private record Cost(double megabytes, long[] cpuMillis, long[] sentBytes) {}
 
-    /** A run ends when its records are uploaded, if their topic is tiered. */
+    /**
+     * All runs have the same rate of requests, and thus of rounds of replication, whose cost would
+     * hide that of the bytes. A run ends when its records are uploaded, if their topic is tiered.
+     */
     private static Cost measure(
-            ClusterProcesses cluster, AdminClient api, String topic, PacedLoad load, int rate)
+            ClusterProcesses cluster, AdminClient api, String topic, int batchesPerRequest)
             throws Exception {
         long records = api.recordCount(topic);
-        long[] cpu = cluster.cpuMillis();
+        long[] cpu = cpuMillis(cluster);
         long[] sent = sentBytes(cluster, cpu.length);
-        load.run(rate, SECONDS);
+        int port = cluster.ports(BrokerProcess::kafkaPort).getFirst();
+        try (var load = PacedLoad.kafka(port, "load", topic, BATCH_BYTES, batchesPerRequest)) {
+            load.run(REQUESTS_PER_SECOND, SECONDS);
+            long expected = records + (long) load.sent() * batchesPerRequest;
+            cluster.await("the last request", () -> api.recordCount(topic) == expected);
+        }
         cluster.await(
                 "the uploads",
                 () ->
@@ -128,8 +142,32 @@ class JournalLoadTest {
                                 && api.call("GET", "/remote").path("packedBytes").asLong() == 0);
         return new Cost(
                 (double) (api.recordCount(topic) - records) * BATCH_BYTES / MB,
-                minus(cluster.cpuMillis(), cpu),
+                minus(cpuMillis(cluster), cpu),
                 minus(sentBytes(cluster, cpu.length), sent));
+    }
+
+    /** Leaves out the JIT compilers, which are busy for longer than this test runs. */
+    private static long[] cpuMillis(ClusterProcesses cluster) throws IOException {
+        long[] millis = cluster.cpuMillis();
+        for (int id = 0; id < millis.length; id++) {
+            try (Stream<Path> threads =
+                    Files.list(Path.of("/proc/%d/task".formatted(cluster.node(id).pid())))) {
+                millis[id] -= threads.mapToLong(JournalLoadTest::compilerMillis).sum();
+            }
+        }
+        return millis;
+    }
+
+    private static long compilerMillis(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+                    ? TimeUnit.NANOSECONDS.toMillis(
+                            Long.parseLong(
+                                    Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]))
+                    : 0;
+        } catch (IOException ended) {
+            return 0;
+        }
     }
 
     private static long[] minus(long[] after, long[] before) {
@@ -179,7 +217,7 @@ class JournalLoadTest {
                 new PacedProducer(writer.bootstrap(), Map.of(), path, BATCH_BYTES, 50)) {
             producer.during(2);
             long[] nanos =
-                    producer.during(SECONDS / 2).stream()
+                    producer.during(5).stream()
                             .mapToLong(Acknowledgement::latencyNanos)
                             .sorted()
                             .toArray();
@@ -192,7 +230,7 @@ class JournalLoadTest {
     @Test
     void limitedSendingAndKills() throws Exception {
         int nodes = 5 + 2 * ClusterProcesses.GROUP_SIZE;
-        int cycleSeconds = 15;
+
         try (var network = new ClusterNetwork(folder, nodes);
                 var cluster =
                         ClusterProcesses.inNetwork(
@@ -201,7 +239,7 @@ class JournalLoadTest {
                                 new FaultyDisks(folder, nodes),
                                 2,
                                 2,
-                                config(cycleSeconds))) {
+                                config(CYCLE_SECONDS))) {
             network.start();
             for (int id = 0; id < nodes; id++) {
                 network.limitSending(id, 4L * MB);
@@ -212,14 +250,23 @@ class JournalLoadTest {
             cluster.awaitGroups(1);
             createTopics(cluster, 12);
             MinioBucket.awaitReady(cluster);
-            try (var producer =
-                    new PacedProducer(
-                            cluster.kafkaBootstrap(), Map.of(), "journal", RECORD_BYTES, 10_000)) {
-                producer.during(cycleSeconds);
-                printRate("one group", cluster, producer, 3 * cycleSeconds);
+            List<PacedProducer> producers =
+                    Stream.generate(
+                                    () ->
+                                            new PacedProducer(
+                                                    cluster.kafkaBootstrap(),
+                                                    Map.of(),
+                                                    "journal",
+                                                    RECORD_BYTES,
+                                                    1_500))
+                            .limit(PRODUCERS)
+                            .toList();
+            try {
+                printRate("one group", cluster, producers);
                 printJoin(cluster);
-                producer.during(cycleSeconds);
-                printRate("two groups", cluster, producer, 3 * cycleSeconds);
+                printRate("two groups", cluster, producers);
+            } finally {
+                producers.forEach(PacedProducer::close);
             }
             try (var producer =
                     new PacedProducer(
@@ -231,11 +278,16 @@ class JournalLoadTest {
         }
     }
 
+    /** Measures three cycles, after one in which the rate settles. */
     private static void printRate(
-            String name, ClusterProcesses cluster, PacedProducer producer, int seconds)
+            String name, ClusterProcesses cluster, List<PacedProducer> producers)
             throws InterruptedException {
+        TimeUnit.SECONDS.sleep(CYCLE_SECONDS);
+        int seconds = 3 * CYCLE_SECONDS;
         double before = fallbackBytes(cluster);
-        int records = producer.during(seconds).size();
+        long startNanos = System.nanoTime();
+        TimeUnit.SECONDS.sleep(seconds);
+        int records = producers.stream().mapToInt(it -> it.since(startNanos).size()).sum();
         System.out.printf(
                 "FIGURE %s: %.2f MB/s, of which %.2f through the members%n",
                 name,

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /**
@@ -50,30 +52,38 @@ final class PacedLoad implements AutoCloseable {
         }
     }
 
-    /** Each request has one batch with one record, for the partitions 0 to 47 in turn. */
-    static PacedLoad kafka(int port, String clientId, String topic, int valueBytes)
+    /**
+     * Each batch has one record. The batches go to the partitions 0 to 47 in turn.
+     *
+     * @param batches the number of batches in a request, which divides 48
+     */
+    static PacedLoad kafka(int port, String clientId, String topic, int valueBytes, int batches)
             throws IOException {
         List<ByteBuffer> frames =
                 IntStream.range(0, PARTITIONS)
-                        .mapToObj(
-                                partition -> produceRequest(clientId, topic, partition, valueBytes))
+                        .mapToObj(partition -> batch(partition, valueBytes))
+                        .gather(Gatherers.windowFixed(batches))
+                        .map(it -> produceRequest(clientId, topic, it))
                         .toList();
-        return new PacedLoad(port, number -> frames.get(number % PARTITIONS).duplicate());
+        return new PacedLoad(port, number -> frames.get(number % frames.size()).duplicate());
+    }
+
+    private static PartitionProduceData batch(int partition, int valueBytes) {
+        var record = new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]);
+        return new PartitionProduceData()
+                .setIndex(partition)
+                .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
     }
 
     private static ByteBuffer produceRequest(
-            String clientId, String topic, int partition, int valueBytes) {
-        var record = new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]);
-        var batch =
-                new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+            String clientId, String topic, List<PartitionProduceData> batches) {
+
         var data = new ProduceRequestData().setAcks((short) -1);
         data.topicData()
                 .add(
                         new ProduceRequestData.TopicProduceData()
                                 .setName(topic)
-                                .setPartitionData(List.of(batch)));
+                                .setPartitionData(batches));
         var header = new RequestHeader(ApiKeys.PRODUCE, PRODUCE_VERSION, clientId, 0);
         ByteBuffer body = new ProduceRequest(data, PRODUCE_VERSION).serializeWithHeader(header);
         return ByteBuffer.allocateDirect(Integer.BYTES + body.remaining())
@@ -120,6 +130,11 @@ final class PacedLoad implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Returns the number of requests so far. */
+    int sent() {
+        return sent;
     }
 
     @Override

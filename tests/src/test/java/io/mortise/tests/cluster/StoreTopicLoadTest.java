@@ -159,7 +159,7 @@ class StoreTopicLoadTest {
         createTopic(PARTITIONS);
         for (int pair = 0; pair <= PAIRS; pair++) {
             for (String client : CLIENTS) {
-                try (var load = PacedLoad.kafka(writer.kafkaPort(), client, "load", 52)) {
+                try (var load = PacedLoad.kafka(writer.kafkaPort(), client, "load", 52, 1)) {
                     if (pair == 0) {
                         load.run(6_000, 4 * SECONDS);
                     } else {

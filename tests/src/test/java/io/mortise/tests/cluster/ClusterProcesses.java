@@ -146,10 +146,7 @@ public final class ClusterProcesses implements AutoCloseable {
                                             network.launcher(id).stream(),
                                             disks.launcher(id).stream())
                                     .toArray(String[]::new));
-            if (groups > 0) {
-                // The optimizing compilers of so many JVMs would occupy a small machine.
-                cluster.node(id).disableOptimizingCompiler();
-            }
+
             for (int port : cluster.node(id).ports()) {
                 network.forwardToNode(id, port);
             }

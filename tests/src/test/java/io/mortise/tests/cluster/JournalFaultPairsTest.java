@@ -115,6 +115,10 @@ class JournalFaultPairsTest {
                 var _ = run = new FaultRun(cluster)) {
             network.forwardFromNodes(postgres.port());
             network.start();
+            for (int id = 0; id < NODES; id++) {
+                // The optimizing compilers of so many JVMs would occupy a small machine.
+                cluster.node(id).disableOptimizingCompiler();
+            }
             cluster.start().awaitGroups(GROUPS);
             run.start(postgres, directory);
             run.pacePublishers(STEP_INTERVAL);

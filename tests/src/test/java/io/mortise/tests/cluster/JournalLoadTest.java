@@ -38,7 +38,7 @@ class JournalLoadTest {
     private static final int MANY_BATCHES = 48;
     private static final int SECONDS = 15;
     private static final int PAIRS = 3;
-    private static final int CYCLE_SECONDS = 15;
+    private static final int CYCLE_SECONDS = 30;
 
     /** The five requests that one producer keeps in flight cannot fill the links of two groups. */
     private static final int PRODUCERS = 4;
@@ -134,16 +134,17 @@ class JournalLoadTest {
             load.run(REQUESTS_PER_SECOND, SECONDS);
             long expected = records + (long) load.sent() * batchesPerRequest;
             cluster.await("the last request", () -> api.recordCount(topic) == expected);
+            cluster.await(
+                    "the uploads",
+                    () ->
+                            api.call("POST", "/remote/sync").isObject()
+                                    && api.call("GET", "/remote").path("packedBytes").asLong()
+                                            == 0);
+            return new Cost(
+                    (double) (api.recordCount(topic) - records) * BATCH_BYTES / MB,
+                    minus(cpuMillis(cluster), cpu),
+                    minus(sentBytes(cluster, cpu.length), sent));
         }
-        cluster.await(
-                "the uploads",
-                () ->
-                        api.call("POST", "/remote/sync").isObject()
-                                && api.call("GET", "/remote").path("packedBytes").asLong() == 0);
-        return new Cost(
-                (double) (api.recordCount(topic) - records) * BATCH_BYTES / MB,
-                minus(cpuMillis(cluster), cpu),
-                minus(sentBytes(cluster, cpu.length), sent));
     }
 
     /** Leaves out the JIT compilers, which are busy for longer than this test runs. */
@@ -251,16 +252,7 @@ class JournalLoadTest {
             createTopics(cluster, 12);
             MinioBucket.awaitReady(cluster);
             List<PacedProducer> producers =
-                    Stream.generate(
-                                    () ->
-                                            new PacedProducer(
-                                                    cluster.kafkaBootstrap(),
-                                                    Map.of(),
-                                                    "journal",
-                                                    RECORD_BYTES,
-                                                    1_500))
-                            .limit(PRODUCERS)
-                            .toList();
+                    Stream.generate(() -> flood(cluster)).limit(PRODUCERS).toList();
             try {
                 printRate("one group", cluster, producers);
                 printJoin(cluster);
@@ -276,6 +268,16 @@ class JournalLoadTest {
                 }
             }
         }
+    }
+
+    /** Returns a producer with a small buffer, because records would expire in the default one. */
+    private static PacedProducer flood(ClusterProcesses cluster) {
+        return new PacedProducer(
+                cluster.kafkaBootstrap(),
+                Map.of("buffer.memory", 4 * MB),
+                "journal",
+                RECORD_BYTES,
+                1_500);
     }
 
     /** Measures three cycles, after one in which the rate settles. */

@@ -45,10 +45,10 @@ export async function theLayersShowTheirTraffic() {
   await open("nodes");
   await see(/^ready$/, row("group 1"));
   await see(/^3 of 3$/, row("group 1"));
-  await see(/^Packs to groups [\d.]+ Ki?B\/s$/);
+  await see(/^Packs to groups [\d.]+ kB\/s$/);
   await see(/^Stubs and small batches [1-9].*B\/s$/);
-  await see(/group 1 [\d.]+ Ki?B\/s/, layer("Journal layer"));
-  await see(/broker 1000 [\d.]+ Ki?B\/s/, layer("Broker layer"));
+  await see(/group 1 [\d.]+ kB\/s/, layer("Journal layer"));
+  await see(/broker 1000 [\d.]+ kB\/s/, layer("Broker layer"));
   await see(/ active$/, layer("Meta layer"));
   await accessible();
   await screenshot("layers");

@@ -7,6 +7,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
@@ -53,6 +54,11 @@ public interface Connection {
      */
     default @Nullable CertificateLogin certificateLogin() {
         return null; // default for a connection without TLS
+    }
+
+    /** Returns the listener and the certificate, to be passed to {@code Security.authenticate}. */
+    default ClientOrigin origin() {
+        return new ClientOrigin(listener(), certificate());
     }
 
     /**

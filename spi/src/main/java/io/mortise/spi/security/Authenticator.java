@@ -23,6 +23,14 @@ public interface Authenticator extends AutoCloseable {
     Verdict authenticate(Credentials credentials);
 
     /**
+     * Checks credentials together with their origin. The kernel calls only this method; override it
+     * if the verdict depends on the listener or on the client's certificate.
+     */
+    default Verdict authenticate(Credentials credentials, ClientOrigin origin) {
+        return authenticate(credentials);
+    }
+
+    /**
      * Returns true if checking these credentials takes a millisecond or more of CPU time, as a slow
      * hash does. Waiting for I/O does not count. This method itself must be fast.
      *

@@ -32,8 +32,8 @@ public interface ExternalAuthenticator extends Authenticator {
     }
 
     /**
-     * Returns true if a verdict may depend on the client id, protocol or address. Otherwise it is
-     * shared by all clients with the same user name and password. Called once.
+     * Returns true if a verdict may depend on the client id, protocol, address or origin. Otherwise
+     * it is shared by all clients with the same user name and password. Called once.
      */
     default boolean usesClientDetails() {
         return false;

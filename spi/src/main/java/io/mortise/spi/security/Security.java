@@ -48,6 +48,19 @@ public interface Security {
     }
 
     /**
+     * Authenticates a client like the overload without {@code origin}, and tells the authenticators
+     * its listener and certificate.
+     */
+    default void authenticate(
+            Credentials credentials,
+            ClientOrigin origin,
+            BooleanSupplier gone,
+            Executor executor,
+            AuthenticationCallback callback) {
+        authenticate(credentials, gone, executor, callback);
+    }
+
+    /**
      * Authenticates a user by name alone, because the name comes from a client certificate that the
      * listener trusts. The callback is called as for {@link #authenticate}.
      */

@@ -19,7 +19,7 @@ public final class Programs {
 
     private Programs() {}
 
-    record Result(int exit, String output) {}
+    public record Result(int exit, String output) {}
 
     /** Starts one in {@code folder}; what it prints goes to the file NAME.log there. */
     static ChildProcess start(Path folder, String program, List<String> arguments)
@@ -29,7 +29,8 @@ public final class Programs {
     }
 
     /** Runs a line whose words have no blanks in them. */
-    static Result attempt(Path folder, String line) throws IOException, InterruptedException {
+    public static Result attempt(Path folder, String line)
+            throws IOException, InterruptedException {
         List<String> words = List.of(line.split(" +"));
         ProcessBuilder builder = builder(folder, words.getFirst(), words.subList(1, words.size()));
         try (var process = new ChildProcess(builder, null, TIMEOUT)) {

@@ -24,6 +24,7 @@ import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.Operation;
@@ -400,8 +401,18 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             BooleanSupplier gone,
             Executor executor,
             AuthenticationCallback callback) {
+        authenticate(credentials, ClientOrigin.UNKNOWN, gone, executor, callback);
+    }
+
+    @Override
+    public void authenticate(
+            Credentials credentials,
+            ClientOrigin origin,
+            BooleanSupplier gone,
+            Executor executor,
+            AuthenticationCallback callback) {
         whenCurrent.accept(
-                executor, () -> logins.authenticate(credentials, gone, executor, callback));
+                executor, () -> logins.authenticate(credentials, origin, gone, executor, callback));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.Authenticator.Verdict;
 import io.mortise.spi.security.BearerAuthenticator;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.GroupSource;
@@ -70,9 +71,7 @@ final class ChainLink {
                 authenticator instanceof GroupSource it && it.canLookUpGroups() ? it : null;
         if (authenticator instanceof ExternalAuthenticator external) {
             this.usesClientDetails = external.usesClientDetails();
-            this.externalCalls =
-                    new ExternalCalls(
-                            this::askExternally, external.maxConcurrentCalls(), scheduler, clock);
+            this.externalCalls = new ExternalCalls(external.maxConcurrentCalls(), scheduler, clock);
         } else {
             this.usesClientDetails = true;
             this.externalCalls = null;
@@ -124,18 +123,25 @@ final class ChainLink {
         return ask(() -> authenticator.isExpensive(credentials), false, true, credentials);
     }
 
-    Verdict authenticate(Credentials credentials) {
+    Verdict authenticate(Credentials credentials, ClientOrigin origin) {
         return ask(
-                () -> authenticator.authenticate(credentials),
+                () -> authenticator.authenticate(credentials, origin),
                 Verdict.ABSTAIN,
                 FAILED,
                 credentials);
     }
 
-    /** A denial does not end an outage, because a plugin may deny without asking its system. */
-    private Verdict askExternally(Credentials credentials) {
+    /**
+     * Makes one of the {@link #externalCalls}. A denial does not end an outage, because a plugin
+     * may deny without asking its system.
+     */
+    Verdict askExternally(Credentials credentials, ClientOrigin origin) {
         Verdict verdict =
-                ask(() -> authenticator.authenticate(credentials), STOPPED, FAILED, credentials);
+                ask(
+                        () -> authenticator.authenticate(credentials, origin),
+                        STOPPED,
+                        FAILED,
+                        credentials);
         Refusal refusal = verdict.refusal();
         if (refusal == null) {
             loginOutage.succeeded();

@@ -8,7 +8,6 @@ import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Authenticator.Verdict;
-import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.Principal;
 
@@ -25,7 +24,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Limits the calls to one {@link ExternalAuthenticator}: logins with equal credentials share a
@@ -59,11 +58,10 @@ final class ExternalCalls {
     private record Waiter(BooleanSupplier gone, Callback callback) {}
 
     private record Call(
-            ByteBuffer key, Credentials credentials, long queuedNanos, List<Waiter> waiters) {}
+            ByteBuffer key, Supplier<Verdict> question, long queuedNanos, List<Waiter> waiters) {}
 
     private record Cached(Verdict verdict, long untilNanos) {}
 
-    private final Function<Credentials, Verdict> authenticator;
     private final int maxRunning;
     private final Scheduler scheduler;
     private final Clock clock;
@@ -73,12 +71,8 @@ final class ExternalCalls {
     private int running;
     private int waiting;
 
-    ExternalCalls(
-            Function<Credentials, Verdict> authenticator,
-            int maxRunning,
-            Scheduler scheduler,
-            Clock clock) {
-        this.authenticator = authenticator;
+    ExternalCalls(int maxRunning, Scheduler scheduler, Clock clock) {
+
         this.maxRunning = Math.max(1, maxRunning);
         this.scheduler = scheduler;
         this.clock = clock;
@@ -88,18 +82,19 @@ final class ExternalCalls {
      * Gets the verdict on credentials. The callback may be called before this method returns.
      *
      * @param key equal for all credentials that get the same verdict
+     * @param question calls the authenticator
      * @param gone returns true if the client has disconnected
      */
     void authenticate(
-            ByteBuffer key, Credentials credentials, BooleanSupplier gone, Callback callback) {
-        Verdict verdict = findOrWait(key, credentials, new Waiter(gone, callback));
+            ByteBuffer key, Supplier<Verdict> question, BooleanSupplier gone, Callback callback) {
+        Verdict verdict = findOrWait(key, question, new Waiter(gone, callback));
         if (verdict != null) {
             callback.completed(verdict, true);
         }
     }
 
     private synchronized @Nullable Verdict findOrWait(
-            ByteBuffer key, Credentials credentials, Waiter waiter) {
+            ByteBuffer key, Supplier<Verdict> question, Waiter waiter) {
         long now = clock.nanoTime();
         Cached cached = cache.get(key);
         if (cached != null && cached.untilNanos - now > 0) {
@@ -109,7 +104,7 @@ final class ExternalCalls {
         }
         Call call = calls.get(key);
         if (call == null) {
-            call = new Call(key, credentials, now, new ArrayList<>());
+            call = new Call(key, question, now, new ArrayList<>());
             calls.put(key, call);
             queued.add(call);
             if (running < maxRunning) {
@@ -131,7 +126,7 @@ final class ExternalCalls {
         long startNanos = clock.nanoTime();
         try {
             if (isStillWanted(call)) {
-                verdict = authenticator.apply(call.credentials);
+                verdict = call.question.get();
                 remember(call.key, verdict, startNanos);
             }
         } finally {

@@ -14,6 +14,7 @@ import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Authenticator.Verdict;
 import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security.AuthenticationCallback;
@@ -130,6 +131,7 @@ final class Logins {
 
     void authenticate(
             Credentials credentials,
+            ClientOrigin origin,
             BooleanSupplier gone,
             Executor executor,
             AuthenticationCallback callback) {
@@ -138,7 +140,7 @@ final class Logins {
             executor.execute(() -> tell(callback, verdict));
             return;
         }
-        Attempt attempt = new Attempt(credentials, gone, executor, callback);
+        Attempt attempt = new Attempt(credentials, origin, gone, executor, callback);
         if (remembered.find(attempt.mac) == null) {
             attempt.queue();
         } else {
@@ -186,7 +188,8 @@ final class Logins {
         var claimed =
                 new Credentials(
                         login.user(), null, client.clientId(), client.protocol(), client.remote());
-        Attempt attempt = new Attempt(claimed, () -> false, executor, callback);
+        Attempt attempt =
+                new Attempt(claimed, ClientOrigin.UNKNOWN, () -> false, executor, callback);
         attempt.certificate = login;
         attempt.queue();
     }
@@ -273,6 +276,7 @@ final class Logins {
     /** One login attempt as it passes through the chain. Used by one thread at a time. */
     private final class Attempt {
         private final Credentials credentials;
+        private final ClientOrigin origin;
         private final ByteBuffer mac;
         private final BooleanSupplier gone;
         private final Executor executor;
@@ -290,11 +294,13 @@ final class Logins {
 
         Attempt(
                 Credentials credentials,
+                ClientOrigin origin,
                 BooleanSupplier gone,
                 Executor executor,
                 AuthenticationCallback callback) {
             this.credentials = credentials;
-            this.mac = remembered.mac(credentials);
+            this.origin = origin;
+            this.mac = remembered.mac(credentials, origin);
             this.gone = gone;
             this.executor = executor;
             this.callback = callback;
@@ -407,7 +413,7 @@ final class Logins {
                     processors.execute(rank, () -> step(() -> askSlowly(link)));
                     return null;
                 }
-                Verdict verdict = link.authenticate(credentials);
+                Verdict verdict = link.authenticate(credentials, origin);
                 if (!verdict.equals(Verdict.ABSTAIN)) {
                     return verdict;
                 }
@@ -421,7 +427,7 @@ final class Logins {
             waiting.decrementAndGet();
             external.authenticate(
                     key,
-                    credentials,
+                    () -> link.askExternally(credentials, origin),
                     gone,
                     (verdict, cached) -> {
                         waiting.incrementAndGet();
@@ -440,7 +446,7 @@ final class Logins {
                 return GONE;
             }
             look();
-            Verdict verdict = link.authenticate(credentials);
+            Verdict verdict = link.authenticate(credentials, origin);
             return verdict.equals(Verdict.ABSTAIN) ? continueChain() : verdict;
         }
 

@@ -3,6 +3,7 @@
 package io.mortise.kernel.security;
 
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 
@@ -12,6 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -49,14 +52,24 @@ final class VerifiedCredentials {
      * Returns the MAC of every field on which an authenticator may base its verdict, except the
      * remote port.
      */
-    ByteBuffer mac(Credentials credentials) {
+    ByteBuffer mac(Credentials credentials, ClientOrigin origin) {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         append(shown, text(credentials.username()));
         append(shown, credentials.password());
         append(shown, text(credentials.clientId()));
         append(shown, text(credentials.protocol()));
         append(shown, text(credentials.remote().getHostString()));
+        append(shown, text(origin.listener()));
+        append(shown, encoded(origin.certificate()));
         return ByteBuffer.wrap(mac(shown));
+    }
+
+    private static byte @Nullable [] encoded(@Nullable X509Certificate certificate) {
+        try {
+            return certificate == null ? null : certificate.getEncoded();
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a certificate from a handshake has an encoding", e);
+        }
     }
 
     /** Returns the MAC of the user name and the password. */

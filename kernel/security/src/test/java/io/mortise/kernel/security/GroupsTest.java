@@ -342,12 +342,12 @@ class GroupsTest extends SecurityFixture {
     void callsAreBoundedInNumberAndWait() {
         // Nothing runs on this scheduler until the end, as if the directory did not answer.
         var stalled = new FakeScheduler(clock);
-        var calls = new ExternalCalls(directory::authenticate, 2, stalled, clock);
+        var calls = new ExternalCalls(2, stalled, clock);
         List<Verdict> verdicts = new ArrayList<>();
         for (int i = 0; i <= ExternalCalls.MAX_WAITING; i++) {
             calls.authenticate(
                     ByteBuffer.allocate(4).putInt(0, i),
-                    credentials("ann", "secret"),
+                    () -> directory.authenticate(credentials("ann", "secret")),
                     () -> false,
                     (verdict, _) -> verdicts.add(verdict));
         }

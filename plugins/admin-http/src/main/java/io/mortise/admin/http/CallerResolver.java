@@ -10,9 +10,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Security;
-import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -72,11 +70,9 @@ record CallerResolver(Administration administration, Security security, Connecti
      */
     void authenticate(
             Authorization shown, Consumer<Caller> admitted, Consumer<FullHttpResponse> refused) {
-        Channel channel = connection.channel();
-        security.authenticate(
-                new Credentials(shown.user(), shown.secret(), "", "http", connection.remote()),
-                () -> !channel.isActive(),
-                channel.eventLoop(),
+        shown.submit(
+                security,
+                connection,
                 (@Nullable Admission admission, @Nullable Refusal refusal) -> {
                     if (admission != null && !admission.principal().anonymous()) {
                         admitted.accept(new Caller(admission.principal(), host()));

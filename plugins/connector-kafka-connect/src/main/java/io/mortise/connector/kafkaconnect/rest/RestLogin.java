@@ -11,10 +11,8 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
-import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -46,11 +44,9 @@ record RestLogin(Administration administration, Security security, Connection co
     }
 
     private void authenticate(Authorization shown, LoginGate.Decision<Caller> decision) {
-        Channel channel = connection.channel();
-        security.authenticate(
-                new Credentials(shown.user(), shown.secret(), "", "http", connection.remote()),
-                () -> !channel.isActive(),
-                channel.eventLoop(),
+        shown.submit(
+                security,
+                connection,
                 (@Nullable Admission admission, @Nullable Refusal refusal) -> {
                     if (refusal != null
                             && refusal.remedy() == Remedy.RETRY_LATER

@@ -61,16 +61,29 @@ public record Authorization(@Nullable String user, byte[] secret) {
      */
     public void authenticate(
             Security security, Connection connection, Consumer<@Nullable Principal> callback) {
-        Channel channel = connection.channel();
-        security.authenticate(
-                new Credentials(user, secret, "", "http", connection.remote()),
-                () -> !channel.isActive(),
-                channel.eventLoop(),
+        submit(
+                security,
+                connection,
                 (@Nullable Admission admission, @Nullable Refusal _) ->
                         callback.accept(
                                 admission == null || admission.principal().anonymous()
                                         ? null
                                         : admission.principal()));
+    }
+
+    /**
+     * Passes the credentials to the broker's authenticators, and their result unchanged to the
+     * callback. The admission of unknown credentials may be an anonymous one.
+     */
+    public void submit(
+            Security security, Connection connection, Security.AuthenticationCallback callback) {
+        Channel channel = connection.channel();
+        security.authenticate(
+                new Credentials(user, secret, "", "http", connection.remote()),
+                connection.origin(),
+                () -> !channel.isActive(),
+                channel.eventLoop(),
+                callback);
     }
 
     private static @Nullable Authorization basic(String encoded) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connections.sasl;
 
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Security;
 
@@ -34,6 +35,15 @@ public record SaslClient(
     /** Verifies a password or token with the broker's authenticators. */
     public void authenticate(
             @Nullable String name, byte[] password, Security.AuthenticationCallback callback) {
-        security.authenticate(credentials(name, password), gone, loop, callback);
+        authenticate(name, password, ClientOrigin.UNKNOWN, callback);
+    }
+
+    /** Verifies a password or token, and tells the authenticators the client's origin. */
+    public void authenticate(
+            @Nullable String name,
+            byte[] password,
+            ClientOrigin origin,
+            Security.AuthenticationCallback callback) {
+        security.authenticate(credentials(name, password), origin, gone, loop, callback);
     }
 }

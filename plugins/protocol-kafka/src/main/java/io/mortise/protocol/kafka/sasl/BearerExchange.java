@@ -7,6 +7,7 @@ import io.mortise.connections.sasl.SaslExchange;
 import io.mortise.connections.sasl.SaslText;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.ClientOrigin;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
  * Extensions (KIP-342) are ignored. An invalid token fails immediately, without the RFC's error
  * challenge, which some clients mistake for success.
  */
-record BearerExchange(SaslClient client) implements SaslExchange {
+record BearerExchange(SaslClient client, ClientOrigin origin) implements SaslExchange {
     private static final Pattern HEADER = Pattern.compile("[ny],(?:a=([^,]*))?,");
     private static final Pattern AUTH = Pattern.compile("auth=(?i:Bearer) +(\\S+)");
 
@@ -49,6 +50,7 @@ record BearerExchange(SaslClient client) implements SaslExchange {
         client.authenticate(
                 null,
                 token.getBytes(StandardCharsets.UTF_8),
+                origin,
                 (admission, refusal) -> {
                     if (admission == null) {
                         next.refused(

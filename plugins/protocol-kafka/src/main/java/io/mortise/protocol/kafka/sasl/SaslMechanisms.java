@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.sasl;
 import io.mortise.connections.sasl.SaslClient;
 import io.mortise.connections.sasl.SaslExchange;
 import io.mortise.connections.sasl.ScramExchange;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.Security;
 
@@ -46,7 +47,7 @@ public final class SaslMechanisms {
     }
 
     /** Starts an exchange, or returns null if the mechanism is not offered. */
-    public @Nullable SaslExchange begin(String name, SaslClient client) {
+    public @Nullable SaslExchange begin(String name, SaslClient client, ClientOrigin origin) {
         if (!offered().contains(name)) {
             return null;
         }
@@ -55,6 +56,8 @@ public final class SaslMechanisms {
                 return new ScramExchange(client, mechanism, random);
             }
         }
-        return name.equals(PLAIN) ? new PlainExchange(client) : new BearerExchange(client);
+        return name.equals(PLAIN)
+                ? new PlainExchange(client, origin)
+                : new BearerExchange(client, origin);
     }
 }

@@ -144,7 +144,7 @@ public final class Identity {
             KafkaConnection connection, String mechanism, boolean rawTokensFollow) {
         var client =
                 new SaslClient(security, "kafka", "", remote, gone(connection), connection.loop());
-        exchange = logins.mechanisms().begin(mechanism, client);
+        exchange = logins.mechanisms().begin(mechanism, client, connection.connection().origin());
         rawToken = exchange != null && rawTokensFollow;
         return exchange != null;
     }

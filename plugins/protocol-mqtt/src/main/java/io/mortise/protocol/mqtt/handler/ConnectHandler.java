@@ -93,6 +93,7 @@ final class ConnectHandler {
         broker.security()
                 .authenticate(
                         credentials,
+                        connection.connection().origin(),
                         () -> !connection.connection().channel().isActive(),
                         connection.loop().executor(),
                         callback);

@@ -53,20 +53,20 @@ public final class Logins {
             return caller(authenticate(null, password, remote).principal(), "", remote, loop);
         }
         // As for AMQP, default credentials from this machine may log in anonymously.
-        boolean nobody =
+        boolean localGuest =
                 name.equals(Guest.NAME)
                         && Arrays.equals(password, Guest.NAME.getBytes(StandardCharsets.UTF_8))
                         && isLoopback(remote);
         Principal principal = null;
-        if (!nobody || !users.isEmpty()) { // skip the slow hash if no user exists
+        if (!localGuest || !users.isEmpty()) { // skip the slow hash if no user exists
             Outcome outcome = authenticate(name, password, remote);
             Refusal refusal = outcome.refusal();
-            if (!nobody && refusal != null && refusal.remedy() == Remedy.RETRY_LATER) {
+            if (!localGuest && refusal != null && refusal.remedy() == Remedy.RETRY_LATER) {
                 throw new ApiException(503, "service_unavailable", refusal.message());
             }
             principal = outcome.principal();
         }
-        if (principal == null && nobody) {
+        if (principal == null && localGuest) {
             principal = authenticate(null, null, remote).principal();
         }
         return caller(principal, name, remote, loop);
@@ -109,7 +109,7 @@ public final class Logins {
         return remote.getAddress() != null && remote.getAddress().isLoopbackAddress();
     }
 
-    /** The result of a login. Both components are null for credentials that nobody knows. */
+    /** The result of a login. Both components are null for unknown credentials. */
     private record Outcome(@Nullable Principal principal, @Nullable Refusal refusal) {}
 
     /** Unknown credentials never count as anonymous. */

@@ -79,6 +79,7 @@ final class LoginHandler {
         connection.pause(ClientConnection.WORKING);
         security.authenticate(
                 credentials(connection, login),
+                connection.connection().origin(),
                 () -> !connection.isConnected(),
                 connection.loop().executor(),
                 (admission, refusal) ->
@@ -190,6 +191,8 @@ final class LoginHandler {
         security.authenticate(
                 credentials(
                         connection, new Login(connection.userName(), method.newSecret().bytes())),
+                connection.connection().origin(),
+                () -> !connection.isConnected(),
                 connection.loop().executor(),
                 (admission, refusal) ->
                         connection.resume(() -> renewed(connection, method, admission, refusal)));

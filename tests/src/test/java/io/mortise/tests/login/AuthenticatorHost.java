@@ -8,24 +8,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.plugin.Metrics;
-import io.mortise.spi.plugin.PluginConfig;
-import io.mortise.spi.runtime.Clock;
-import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.Verdict;
-import io.mortise.spi.security.AuthenticatorContext;
 import io.mortise.spi.security.AuthenticatorProvider;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.GroupSource;
 import io.mortise.spi.security.Principal;
-import io.mortise.spi.security.UserStore;
-import io.mortise.spi.testing.MemoryAccessControl;
-import io.mortise.spi.testing.TestMetrics;
+import io.mortise.spi.testing.security.TestAuthenticatorContext;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 
 /** Opens authenticators without a broker, with the defaults of their plugin's descriptor. */
 final class AuthenticatorHost implements AutoCloseable {
@@ -46,16 +36,6 @@ final class AuthenticatorHost implements AutoCloseable {
     private final List<Authenticator> opened = new ArrayList<>();
     private final String pluginId;
     private final AuthenticatorProvider provider;
-
-    private record Context(
-            String pluginId,
-            PluginConfig config,
-            Clock clock,
-            Scheduler scheduler,
-            RandomGenerator random,
-            Metrics metrics,
-            UserStore users)
-            implements AuthenticatorContext {}
 
     AuthenticatorHost(String pluginId, AuthenticatorProvider provider) {
         this.pluginId = pluginId;
@@ -74,6 +54,17 @@ final class AuthenticatorHost implements AutoCloseable {
             values.put(changes[i], changes[i + 1]);
         }
         values.values().removeIf("-"::equals);
+        Authenticator authenticator =
+                provider.open(
+                        TestAuthenticatorContext.of(withDefaults(pluginId, values), scheduler));
+        opened.add(authenticator);
+        return authenticator;
+    }
+
+    /** Checks the names of settings against a plugin's descriptor, and adds its defaults. */
+    static Map<String, String> withDefaults(String pluginId, Map<String, String> settings)
+            throws IOException {
+        Map<String, String> values = new HashMap<>(settings);
         Path descriptor =
                 Path.of(
                         System.getProperty("mortise.root"),
@@ -87,18 +78,7 @@ final class AuthenticatorHost implements AutoCloseable {
                 values.putIfAbsent(setting.getKey(), setting.getValue().get("default").asText());
             }
         }
-        Authenticator authenticator =
-                provider.open(
-                        new Context(
-                                pluginId,
-                                new PluginConfig(values),
-                                new SystemClock(),
-                                scheduler,
-                                new SplittableRandom(1),
-                                new TestMetrics(),
-                                new MemoryAccessControl().users()));
-        opened.add(authenticator);
-        return authenticator;
+        return values;
     }
 
     /** Returns "TENANT/USER [GROUPS]", the reason of a denial, or "abstains". */

@@ -8,6 +8,7 @@ import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.testing.CapturedLog;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

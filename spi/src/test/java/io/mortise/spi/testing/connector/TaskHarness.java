@@ -11,6 +11,8 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
+import io.mortise.spi.testing.TestPluginContext;
+import io.mortise.spi.testing.ThreadScheduler;
 
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,26 +1,25 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.spi.testing.connector;
+package io.mortise.spi.testing;
 
 import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
-import io.mortise.spi.testing.TestMetrics;
 
 import java.util.Map;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /** A plugin context for tests that uses the system clock. */
-record TestPluginContext(
+public record TestPluginContext(
         PluginConfig config,
         Clock clock,
         Scheduler scheduler,
         RandomGenerator random,
         TestMetrics metrics)
         implements PluginContext {
-    TestPluginContext(Scheduler scheduler) {
+    public TestPluginContext(Scheduler scheduler) {
         this(
                 new PluginConfig(Map.of()),
                 new MachineClock(),
@@ -31,7 +30,7 @@ record TestPluginContext(
 
     @Override
     public String pluginId() {
-        return "connector-under-test";
+        return "plugin-under-test";
     }
 
     private static final class MachineClock implements Clock {

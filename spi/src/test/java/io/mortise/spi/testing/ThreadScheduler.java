@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.spi.testing.connector;
+package io.mortise.spi.testing;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Scheduler;
@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** A scheduler that runs each task on a new virtual thread. Closing it interrupts all tasks. */
-final class ThreadScheduler implements Scheduler, AutoCloseable {
+public final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final ClassLoader loader;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-    ThreadScheduler(ClassLoader loader) {
+    public ThreadScheduler(ClassLoader loader) {
         this.loader = loader;
     }
 

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.spi.testing.connector;
+package io.mortise.spi.testing;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,19 +13,19 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /** Captures {@code java.util.logging} output at level INFO and above until it is closed. */
-final class CapturedLog extends Handler implements AutoCloseable {
+public final class CapturedLog extends Handler implements AutoCloseable {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final SimpleFormatter formatter = new SimpleFormatter();
 
     private final Logger root = Logger.getLogger("");
     private final @Nullable Level before = root.getLevel();
 
-    CapturedLog() {
+    public CapturedLog() {
         root.setLevel(Level.INFO);
         root.addHandler(this);
     }
 
-    String text() {
+    public String text() {
         return String.join("", lines);
     }
 

@@ -49,6 +49,7 @@
         <module>plugins/tracing-otlp</module>
         <module>plugins/formats</module>
         <module>plugins/lib/connector-testing</module>
+        <module>plugins/lib/protocol-testing</module>
         <module>plugins/connector-jdbc</module>
         <module>plugins/connector-debezium</module>
         <module>plugins/connector-mongodb</module>
@@ -484,6 +485,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-tracing-otlp</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-protocol-testing</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -1517,7 +1523,7 @@
                             <projectType>application</projectType>
                             <outputFormat>json</outputFormat>
                             <includeProvidedScope>false</includeProvidedScope>
-                            <excludeArtifactId>mortise-connector-testing</excludeArtifactId>
+                            <excludeArtifactId>mortise-connector-testing,mortise-protocol-testing</excludeArtifactId>
                         </configuration>
                         <executions>
                             <execution>

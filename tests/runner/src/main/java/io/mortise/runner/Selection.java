@@ -32,7 +32,8 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
             Set.of(
                     "plugins/storage-segment",
                     "plugins/admin-http",
-                    "plugins/lib/connector-testing");
+                    "plugins/lib/connector-testing",
+                    "plugins/lib/protocol-testing");
 
     static Selection all(List<BuiltModule> modules) {
         return new Selection(modules, testsOf(modules, _ -> true));

@@ -89,6 +89,7 @@ final class ArchitectureTest {
                     "bom",
                     "plugins",
                     "plugins/lib/connector-testing",
+                    "plugins/lib/protocol-testing",
                     "distribution",
                     "simulation",
                     "tests",

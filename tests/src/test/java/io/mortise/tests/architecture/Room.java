@@ -43,7 +43,7 @@ record Room(String folder, String root, List<String> mayUse) {
         try (Stream<Path> folders = Files.walk(SourceTree.ROOT.resolve("plugins"), 2)) {
             Stream<Room> plugins =
                     folders.filter(it -> Files.isDirectory(it.resolve("src/main/java")))
-                            .filter(it -> !it.endsWith("connector-testing"))
+                            .filter(it -> !it.toString().endsWith("-testing"))
                             .sorted()
                             .map(Room::plugin);
             return Stream.concat(outsidePlugins().stream(), plugins).toList();

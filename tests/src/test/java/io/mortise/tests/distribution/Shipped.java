@@ -31,6 +31,13 @@ public final class Shipped {
         return jars("plugins");
     }
 
+    /** Returns the shipped bundle of a plugin. */
+    public static Path bundle(String id) {
+        return home().resolve(
+                        "plugins/mortise-%s-%s.jar"
+                                .formatted(id, System.getProperty("mortise.version")));
+    }
+
     public static List<Path> jars(String folder) {
         try (Stream<Path> files = Files.list(home().resolve(folder))) {
             return files.filter(it -> it.toString().endsWith(".jar")).sorted().toList();

@@ -15,7 +15,7 @@
 
     <artifactId>mortise-drivers</artifactId>
     <name>Mortise driver loading</name>
-    <description>Loading and unloading of database drivers for connectors. Each bundle holds its own copy.</description>
+    <description>Loading and unloading of database drivers for plugins. Each bundle holds its own copy.</description>
 
     <dependencies>
         <dependency>

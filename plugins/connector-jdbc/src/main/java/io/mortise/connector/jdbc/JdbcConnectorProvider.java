@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc;
 
-import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc;
 
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
 import io.mortise.connector.jdbc.sink.JdbcSinkTask;
 import io.mortise.connector.jdbc.sink.RowPreviews;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.RetriableException;

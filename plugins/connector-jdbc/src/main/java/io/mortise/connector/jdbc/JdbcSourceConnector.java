@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc;
 
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.SourceSettings;
 import io.mortise.connector.jdbc.source.JdbcSourceTask;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;

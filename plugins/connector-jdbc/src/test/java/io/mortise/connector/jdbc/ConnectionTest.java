@@ -4,10 +4,10 @@ package io.mortise.connector.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.testing.CannedServer;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.connector.testing.TlsCheck;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.junit.jupiter.api.Tag;

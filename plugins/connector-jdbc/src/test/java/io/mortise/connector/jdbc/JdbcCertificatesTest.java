@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.jdbc.database.Database;
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.testing.TlsCheck;
 import io.mortise.drivers.DriverCertificates;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.RefusedException;
 
 import org.junit.jupiter.params.ParameterizedTest;

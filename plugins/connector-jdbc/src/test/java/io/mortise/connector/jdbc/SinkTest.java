@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.jdbc.TestDatabase.Kind;
-import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;

@@ -3,7 +3,7 @@
 package io.mortise.connector.jdbc;
 
 import io.mortise.connector.jdbc.TestDatabase.Kind;
-import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 

@@ -10,7 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.connector.jdbc.TestDatabase.Kind;
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Database;
-import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;

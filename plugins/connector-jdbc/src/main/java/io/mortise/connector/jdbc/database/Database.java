@@ -4,8 +4,8 @@ package io.mortise.connector.jdbc.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.drivers.DriverCertificates;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;

@@ -3,7 +3,7 @@
 package io.mortise.connector.jdbc.database;
 
 import io.mortise.connector.jdbc.database.Column.Kind;
-import io.mortise.connector.jdbc.driver.DriverKind;
+import io.mortise.drivers.DriverKind;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ package io.mortise.connector.jdbc.mapping;
 
 import io.mortise.connector.jdbc.database.Database;
 import io.mortise.connector.jdbc.database.Dialect;
-import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;

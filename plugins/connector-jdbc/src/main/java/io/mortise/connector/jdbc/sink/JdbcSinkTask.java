@@ -4,9 +4,9 @@ package io.mortise.connector.jdbc.sink;
 
 import io.mortise.connector.jdbc.database.Database;
 import io.mortise.connector.jdbc.database.Positions;
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.drivers.Drivers;
 import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.connector.jdbc.database.Database;
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.Row;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.drivers.Drivers;
 import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;

@@ -3,8 +3,8 @@
 package io.mortise.connector.jdbc.source;
 
 import io.mortise.connector.jdbc.database.Database;
-import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.SourceSettings;
+import io.mortise.drivers.Drivers;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;

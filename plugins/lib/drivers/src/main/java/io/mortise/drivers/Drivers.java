@@ -1,9 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.jdbc.driver;
+package io.mortise.drivers;
 
-import io.mortise.drivers.DriverClassLoader;
-import io.mortise.drivers.DriverCleanup;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -89,10 +87,20 @@ public final class Drivers {
      * @throws RefusedException if the driver is missing; the message explains how to install it
      */
     public Lease lease(DriverKind kind) {
+        return lease(kind, "connection.url", "connector");
+    }
+
+    /**
+     * Like {@link #lease(DriverKind)}, with the names that the message for a missing driver uses.
+     *
+     * @param urlSetting the name of the setting that holds the JDBC URL
+     * @param owner what must be restarted after the driver is installed
+     */
+    public Lease lease(DriverKind kind, String urlSetting, String owner) {
         try {
             return new Lease(instance(kind, Drivers.class.getClassLoader()), false);
         } catch (ClassNotFoundException notOnTheClassPath) {
-            return fromFolder(kind);
+            return fromFolder(kind, urlSetting, owner);
         }
     }
 
@@ -117,7 +125,7 @@ public final class Drivers {
         }
     }
 
-    private synchronized Lease fromFolder(DriverKind kind) {
+    private synchronized Lease fromFolder(DriverKind kind, String urlSetting, String owner) {
         DriverClassLoader from = loader;
         if (from == null) {
             from =
@@ -132,14 +140,16 @@ public final class Drivers {
             release();
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "connection.url requires the JDBC driver for "
+                    urlSetting
+                            + " requires the JDBC driver for "
                             + kind.database()
                             + ", whose licence does not allow bundling it: put its jar (Maven:"
                             + " "
                             + kind.coordinates()
                             + ") into the folder "
                             + folder.toAbsolutePath().normalize()
-                            + ", then restart the connector");
+                            + ", then restart the "
+                            + owner);
         } catch (RuntimeException e) {
             release();
             throw e;

@@ -1,10 +1,12 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.jdbc.driver;
+package io.mortise.connector.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.drivers.DriverKind;
+import io.mortise.drivers.Drivers;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

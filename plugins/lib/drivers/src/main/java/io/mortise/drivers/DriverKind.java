@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.jdbc.driver;
+package io.mortise.drivers;
 
 /** The supported JDBC drivers. */
 public enum DriverKind {
@@ -23,7 +23,8 @@ public enum DriverKind {
         return database;
     }
 
-    String className() {
+    /** Returns the name of the class that implements {@link java.sql.Driver}. */
+    public String className() {
         return className;
     }
 

@@ -1,6 +1,0 @@
-// Copyright 2026 the Mortise authors
-// SPDX-License-Identifier: Apache-2.0
-@NullMarked
-package io.mortise.connector.jdbc.driver;
-
-import org.jspecify.annotations.NullMarked;

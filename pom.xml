@@ -46,6 +46,7 @@
         <module>plugins/auth-jwt</module>
         <module>plugins/auth-http</module>
         <module>plugins/auth-ldap</module>
+        <module>plugins/auth-jdbc</module>
         <module>plugins/tracing-otlp</module>
         <module>plugins/formats</module>
         <module>plugins/lib/connector-testing</module>
@@ -110,6 +111,7 @@
         <rocksdb.version>11.8.1</rocksdb.version>
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
         <unboundid.version>7.0.6</unboundid.version>
+        <bouncycastle.version>1.87</bouncycastle.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <avro.version>1.12.1</avro.version>
         <protobuf.version>4.33.2</protobuf.version>
@@ -460,6 +462,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-auth-ldap</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-auth-jdbc</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>

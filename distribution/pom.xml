@@ -118,6 +118,13 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-jdbc</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-tiered</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>

@@ -129,6 +129,11 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-tiered</artifactId>
             <scope>test</scope>
         </dependency>

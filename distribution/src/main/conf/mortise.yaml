@@ -193,6 +193,11 @@ plugins:
 #    groupBase: ou=groups,dc=example,dc=org
 #  auth-http:                        # a service checks passwords; the plugin runs only if this section is present
 #    url: https://auth.example.org/login
+#  auth-jdbc:                        # password hashes in a SQL table; the plugin runs only if this section is present
+#    url: jdbc:postgresql://db.example.org/fleet
+#    user: mortise
+#    password: change-me
+#    query: SELECT username, password_hash, salt FROM mqtt_user WHERE username = ${username}
 #  protocol-mqtt:
 #    maxPacketBytes: 16777216        # the largest PUBLISH
 #    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH.

@@ -39,6 +39,7 @@ class PluginCommandsTest {
                             "(?m)^auth-jwt +auth +\\S+ +STOPPED .* runs with settings:"
                                     + " plugins.auth-jwt in mortise.yaml$")
                     .containsPattern("(?m)^auth-http +auth +\\S+ +STOPPED .* runs with settings:")
+                    .containsPattern("(?m)^auth-jdbc +auth +\\S+ +STOPPED .* runs with settings:")
                     .containsPattern("(?m)^auth-ldap +auth +\\S+ +STOPPED .* runs with settings:");
             Tool.run(broker, "echo one | kcat -P -b localhost:9092 -t kept");
             comesAndGoes(broker, "connector-jdbc");

@@ -1,0 +1,15 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.auth.jdbc;
+
+/**
+ * The database has answered, but the answer admits nobody. The message never contains a password or
+ * a hash.
+ */
+final class InvalidRowException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    InvalidRowException(String message) {
+        super(message);
+    }
+}

@@ -9,6 +9,8 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.ResourceLeakDetector.Level;
 
@@ -28,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * What a protocol supplies to {@link ProtocolTck}, and the broker and clients that the checks use.
@@ -157,8 +160,20 @@ public abstract class ProtocolFixture {
 
     /** Returns the memory of live objects and of Netty's buffers, without the broker's caches. */
     final long usedMemoryBytes() {
-        var allocator = (ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT;
-        return liveHeapBytes() + allocator.metric().usedDirectMemory();
+        long heapBytes = liveHeapBytes();
+        // Channels use the pooled allocator, and a plugin may use any of Netty's shared ones.
+        return heapBytes
+                + Stream.of(
+                                PooledByteBufAllocator.DEFAULT,
+                                UnpooledByteBufAllocator.DEFAULT,
+                                ByteBufAllocator.DEFAULT)
+                        .distinct()
+                        .mapToLong(
+                                it ->
+                                        ((ByteBufAllocatorMetricProvider) it)
+                                                .metric()
+                                                .usedDirectMemory())
+                        .sum();
     }
 
     /** Creates topics in a tenant, and returns a user with all rights on them. */

@@ -98,6 +98,15 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                 .reduce(broker.administration().metrics(), String::concat);
     }
 
+    /** Returns the broker node through which the clients of an active node enter. */
+    public static EmbeddedBroker brokerNodeOf(EmbeddedBroker active) {
+        return CLUSTERS.values().stream()
+                .filter(it -> it.running.size() > SIZE && it.running.getFirst().equals(active))
+                .map(it -> it.running.getLast())
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Starts a broker as the active node of a cluster. Closing it closes the other nodes. */
     public static EmbeddedBroker startInCluster(Builder builder)
             throws IOException, InterruptedException {

@@ -7,9 +7,9 @@ import static io.mortise.tests.tenants.Account.asOwner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.login.QuickPasswords;
+import io.mortise.tests.outside.SampleBundle;
 import io.mortise.tests.tenants.Account.Device;
 
 import org.junit.jupiter.api.AfterAll;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -33,45 +32,19 @@ import java.nio.file.Path;
 @Timeout(180)
 @Tag("system")
 class SampleProtocolTest {
-    private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
-    private static final String SAMPLE =
-            "archetype/src/main/resources/archetype-resources/kinds/protocol/src/main/java";
-    private static final String LIBRARY =
-            "plugins/lib/connections/src/main/java/io/mortise/connections";
     private static final String PUBLISH = "publish.bytes.per.second";
 
     private EmbeddedBroker broker;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        TestBundle bundle =
-                TestBundle.of("lines")
-                        .imports(
-                                "io.mortise.spi.security,io.netty.handler.codec,io.netty.util.concurrent")
-                        .config(
-                                "{\"maxLineBytes\": {\"type\": \"integer\", \"default\": 65536,"
-                                        + " \"doc\": \"Bytes.\"}}")
-                        .provider("lines.LineProtocol");
-        addSources(bundle, SAMPLE, "lines");
-        addSources(bundle, LIBRARY, "io.mortise.connections");
         broker =
                 EmbeddedBroker.builder(data)
                         .plugins("storage-segment", "auth-builtin", "protocol-mqtt")
                         .config("topics: {defaults: {partitions: 1}}\n" + QuickPasswords.CONFIG)
                         .start();
         broker.plugins()
-                .install(broker.plugins().receive(new ByteArrayInputStream(bundle.bytes())));
-    }
-
-    private static void addSources(TestBundle bundle, String folder, String packageName)
-            throws IOException {
-        try (var files = Files.newDirectoryStream(ROOT.resolve(folder), "[A-Z]*.java")) {
-            for (Path file : files) {
-                bundle.source(
-                        packageName + "." + file.getFileName().toString().replace(".java", ""),
-                        Files.readString(file).replace("${package}", packageName));
-            }
-        }
+                .install(broker.plugins().receive(new ByteArrayInputStream(SampleBundle.bytes())));
     }
 
     @AfterAll

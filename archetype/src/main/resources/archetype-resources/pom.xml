@@ -21,6 +21,7 @@
         <mortise.plugin.license>Apache-2.0</mortise.plugin.license>
     </properties>
 #if( $kind == "protocol" )
+#set( $dollar = '$' )
 
     <dependencies>
         <dependency>
@@ -48,17 +49,39 @@
             <artifactId>netty-codec-base</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- The tests run an embedded broker. -->
+        <!-- The protocol kit, with an embedded broker. -->
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-storage-segment</artifactId>
+            <artifactId>mortise-protocol-testing</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- The kit installs the bundle, so it runs after the phase "package". -->
+                        <id>protocol-kit</id>
+                        <phase>integration-test</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <test>*IT</test>
+                            <systemPropertyVariables>
+                                <plugin.bundle>target/${dollar}{project.build.finalName}.jar</plugin.bundle>
+                                <!-- Recording each access to a buffer is too slow for large messages. -->
+                                <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 #end
 </project>

@@ -269,6 +269,28 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>mortise-auth-builtin</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/plugins/auth-builtin/pom.xml</pomFile>
+                            <file>${mortise.root}/plugins/auth-builtin/target/mortise-auth-builtin-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>mortise-protocol-testing</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/plugins/lib/protocol-testing/pom.xml</pomFile>
+                            <file>${mortise.root}/plugins/lib/protocol-testing/target/mortise-protocol-testing-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>mortise-plugin-archetype</id>
                         <phase>validate</phase>
                         <goals>

@@ -5,7 +5,10 @@ package io.mortise.tests.tenants;
 import static io.mortise.tests.tenants.Account.asOwner;
 import static io.mortise.tests.tenants.LimitedTenant.RATE;
 import static io.mortise.tests.tenants.LimitedTenant.assertWithinRate;
+import static io.mortise.tests.tenants.StateQuotasTest.assertRefused;
+import static io.mortise.tests.tenants.StateQuotasTest.retain;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
@@ -51,19 +54,21 @@ class ClusterQuotasTest {
                         .start()) {
             cluster.awaitInSync();
             Await.until(
-                    "the feature level of tenants",
-                    () ->
-                            cluster.active().broker().featureLevel()
-                                    >= FeatureLevel.TENANTS_GROUPS_AND_QUOTAS.number());
+                    "the feature level of all quotas",
+                    () -> cluster.active().broker().featureLevel() >= FeatureLevel.PACKS.number());
             var crowded = LimitedTenant.create(cluster.active(), "crowded", "orders");
             var slow = LimitedTenant.create(cluster.active(), "slow", "orders");
             crowded.limit(cluster.active(), "connections", 2);
             crowded.limit(cluster.active(), "partitions", 1);
             crowded.limit(cluster.active(), "stored.bytes", 0);
+            var full = LimitedTenant.create(cluster.active(), "full", "t");
+            fillState(full, cluster.active());
 
             cluster.failOver();
             try (EmbeddedBroker node = cluster.startBrokerNode(10, "")) {
                 refusals(crowded, cluster.active(), node);
+                stateIsRefused(full, cluster.active());
+                stateIsRefused(full, node);
                 rates(slow, cluster.active(), node);
                 sharedDebt(slow, cluster.active(), node);
             }
@@ -90,6 +95,26 @@ class ClusterQuotasTest {
                     .isInstanceOf(Mqtt5PubAckException.class);
         }
         Await.until("no connections", () -> tenant.used(active, "connections") == 0);
+    }
+
+    private static void fillState(LimitedTenant tenant, EmbeddedBroker active) {
+        tenant.limit(active, "sessions", 1);
+        tenant.limit(active, "retained.messages", 1);
+        tenant.limit(active, "delayed.bytes", 1);
+        try (Device device = tenant.account().mqtt(active, "only")) {
+            retain(device, "t/1", "on");
+            device.publish("$delayed/86400/t/a", "later");
+        }
+    }
+
+    private static void stateIsRefused(LimitedTenant tenant, EmbeddedBroker node) {
+        assertThat(isRefused(tenant.account(), node)).as("a second session is refused").isTrue();
+        try (Device device = tenant.account().mqtt(node, "only")) {
+            assertRefused(() -> retain(device, "t/2", "on"));
+            assertRefused(() -> device.publish("$delayed/86400/t/a", "later"));
+            retain(device, "t/1", "no");
+            device.publish("t/2", "at once");
+        }
     }
 
     private static boolean isRefused(Account account, EmbeddedBroker node) {

@@ -69,11 +69,11 @@ class StateQuotasTest {
                 .build();
     }
 
-    private static void retain(Device device, String topic, String payload) {
+    static void retain(Device device, String topic, String payload) {
         device.client().publish(retained(topic, payload));
     }
 
-    private static void assertRefused(Runnable publish) {
+    static void assertRefused(Runnable publish) {
         assertThatThrownBy(publish::run)
                 .isInstanceOfSatisfying(
                         Mqtt5PubAckException.class,

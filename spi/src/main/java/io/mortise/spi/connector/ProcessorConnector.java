@@ -5,6 +5,7 @@ package io.mortise.spi.connector;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * A connector from topics to topics. Its tasks receive records as a sink's do, and write to {@link
@@ -49,6 +50,22 @@ public interface ProcessorConnector extends SinkConnector {
      */
     default String stateSignature(Settings settings) {
         return "";
+    }
+
+    /**
+     * Returns true if a state that was stored with another signature is valid under these settings
+     * as well, for example because it holds no partial results. The task then starts with it.
+     */
+    default boolean acceptsState(Settings settings, Map<String, String> state) {
+        return false;
+    }
+
+    /**
+     * Returns true if a task emits a record for each one that it accepts. A loop of such processors
+     * never ends, so the broker refuses the definition that would close it.
+     */
+    default boolean emitsEveryRecord(Settings settings) {
+        return false;
     }
 
     /**

@@ -90,6 +90,13 @@ public interface TaskContext {
     }
 
     /**
+     * Returns true if the broker stores the records that the task rejects in a dead-letter topic.
+     */
+    default boolean hasDeadLetterTopic() {
+        return false;
+    }
+
+    /**
      * Opens a journal, whose entries outlive the task. Journals are stored in an internal topic
      * that is deleted with the connector. The first call blocks while that topic is opened.
      *

@@ -54,6 +54,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Metadata metadata;
     private final ConnectorServices services;
     private final DefinitionCheck checks;
+    private final LoopCheck loops;
     private final BrokerIdentity identity;
     private final ConnectorPlugins plugins;
     private final RunningConnectors running;
@@ -80,6 +81,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         this.identity = new BrokerIdentity(services.positions(), this::all);
         this.checks = new DefinitionCheck(new ConnectorSettings(secrets), services.formats());
         this.plugins = new ConnectorPlugins(absence);
+        this.loops = new LoopCheck(plugins, checks, services.topics());
         this.running = new RunningConnectors(services.scheduler(), this::tasks);
         this.listening = metadata.onChange(this::changed);
         this.failed =
@@ -254,6 +256,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     public CompletionStage<ConnectorDefinition> create(ConnectorDefinition definition) {
         check(definition);
         requireNone(metadata.image(), definition.name());
+        loops.check(definition, all());
         // A crash may have left state of a removed connector with the same name.
         return identity.idFor(definition.name())
                 .thenCompose(_ -> clean(definition))
@@ -322,6 +325,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         old.paused());
         judge.accept(next);
         check(next);
+        loops.check(next, all());
         return metadata.change(
                 image -> {
                     if (!existing(image, name).equals(old)) {

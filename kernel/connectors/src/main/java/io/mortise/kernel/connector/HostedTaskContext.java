@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.ConversionSettings;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Journal;
@@ -76,6 +77,12 @@ final class HostedTaskContext implements TaskContext {
     @Override
     public String qualifiedTopic(String topic) {
         return brokerId.isEmpty() ? topic : qualifiedTopics.getOrDefault(topic, topic);
+    }
+
+    @Override
+    public boolean hasDeadLetterTopic() {
+        return group.settings().broker().text(ConnectorSettings.TOLERANCE).equals("all")
+                && DeadLetterWriter.topic(group.definition()) != null;
     }
 
     @Override

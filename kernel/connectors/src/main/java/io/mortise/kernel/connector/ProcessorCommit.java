@@ -91,7 +91,7 @@ final class ProcessorCommit implements AutoCloseable {
         output.takePreferred();
         output.takeIncrements();
         places.clear();
-        state.load(group.kept(epoch));
+        state.load(group.kept(epoch), group::acceptsState);
         requireOutputs();
     }
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -46,6 +47,9 @@ final class ProcessorState {
     private final Map<String, @Nullable String> changes = new HashMap<>();
     private long bytes;
 
+    /** True while the stored signature is an earlier one. */
+    private boolean signatureChanged;
+
     ProcessorState(String connector, String signature) {
         this.connector = connector;
         this.signature = signature.isEmpty() ? "" : hash(signature);
@@ -67,15 +71,10 @@ final class ProcessorState {
     /**
      * Replaces the state by the stored one, and discards all changes.
      *
-     * @throws RefusedException if it was stored with another signature
+     * @param accepted decides whether a state that has another signature can be used
+     * @throws RefusedException if it cannot
      */
-    void load(Map<String, String> stored) {
-        if (!stored.getOrDefault(SIGNATURE_KEY, signature).equals(signature)) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "the connector's state was computed with other settings. Restore them, or "
-                            + resetAdvice(connector));
-        }
+    void load(Map<String, String> stored, Predicate<Map<String, String>> accepted) {
         entries.clear();
         changes.clear();
         stored.forEach(
@@ -89,6 +88,13 @@ final class ProcessorState {
                 entries.entrySet().stream()
                         .mapToLong(it -> sizeOf(it.getKey(), it.getValue()))
                         .sum();
+        signatureChanged = !stored.getOrDefault(SIGNATURE_KEY, signature).equals(signature);
+        if (signatureChanged && (signature.isEmpty() || !accepted.test(committed()))) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "the connector's state was computed with other settings. Restore them, or "
+                            + resetAdvice(connector));
+        }
     }
 
     Map<String, String> committed() {
@@ -129,8 +135,9 @@ final class ProcessorState {
                                     .formatted(bytes, entries.size(), Output.MAX_STATE_BYTES)
                             + " bytes. Change its settings so that it keeps fewer entries");
         }
-        if (wasEmpty != entries.isEmpty()) {
-            stored.put(SIGNATURE_KEY, wasEmpty ? signature : null);
+        if (signatureChanged || wasEmpty != entries.isEmpty()) {
+            stored.put(SIGNATURE_KEY, entries.isEmpty() ? null : signature);
+            signatureChanged = false;
         }
         return stored;
     }

@@ -131,6 +131,15 @@ final class TaskGroup implements AutoCloseable {
         return stateSignature;
     }
 
+    /** Calls {@link ProcessorConnector#acceptsState}. */
+    boolean acceptsState(Map<String, String> state) {
+        return connector instanceof ProcessorConnector processor
+                && PluginCall.call(
+                        plugin,
+                        settings.redaction(),
+                        () -> processor.acceptsState(settings.connector(), state));
+    }
+
     /** Returns true for a processor with state. */
     boolean hasState() {
         return !stateSignature.isEmpty();

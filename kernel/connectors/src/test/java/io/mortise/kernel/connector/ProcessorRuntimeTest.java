@@ -20,6 +20,7 @@ import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.Await;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -383,6 +385,51 @@ class ProcessorRuntimeTest {
         update("to", "out");
         awaitPosition("in-0", 1);
         assertThat(node.texts("out")).containsExactly("1");
+    }
+
+    @Test
+    void anAcceptedStateTakesTheNewSignature() {
+        node.append("in", 0, "1", "-1");
+        create(STATEFUL);
+        awaitPosition("in-0", 2);
+
+        update("signature", "b");
+        node.append("in", 0, "5");
+        awaitPosition("in-0", 3);
+        update("batch.max.records", "7");
+        node.append("in", 0, "1");
+        awaitPosition("in-0", 4);
+
+        assertThat(node.texts("out")).containsExactly("1=1", "-1=0", "5=5", "1=6");
+        update("signature", "a");
+        assertThat(failure()).contains("other settings");
+    }
+
+    @Test
+    void refusesToCloseALoopWithoutAFilter() {
+        create(Map.of());
+        node.connector("q", List.of(), Map.of("topics.regex", "ou.", "to", "far"));
+
+        assertThatThrownBy(() -> node.connector("r", List.of("far"), Map.of("to", "in")))
+                .hasMessageContaining(
+                        "returns to its input through p, q, and none of them filters");
+
+        node.connector("r", List.of("far"), Map.of("to", "in", "topics.filter", "far/again"));
+        Map<String, @Nullable String> unfiltered = Collections.singletonMap("topics.filter", null);
+        assertThatThrownBy(() -> node.runtime.update("r", null, unfiltered, _ -> {}))
+                .hasMessageContaining("through p, q");
+    }
+
+    @Test
+    void anExistingEndlessLoopCanBeEdited() {
+        create(Map.of());
+        done(node.runtime.pause("p", true));
+        node.connector("back", List.of("out"), Map.of("to", "in"));
+        done(node.runtime.pause("p", false));
+
+        update("batch.max.records", "7");
+
+        assertThat(node.runtime.all().getLast().settings()).containsEntry("batch.max.records", "7");
     }
 
     @Test

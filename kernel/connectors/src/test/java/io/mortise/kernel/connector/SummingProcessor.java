@@ -78,6 +78,16 @@ final class SummingProcessor implements ConnectorProvider, ProcessorConnector {
     }
 
     @Override
+    public boolean acceptsState(Settings settings, Map<String, String> state) {
+        return "0".equals(state.get("sum"));
+    }
+
+    @Override
+    public boolean emitsEveryRecord(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new Task(context);
     }

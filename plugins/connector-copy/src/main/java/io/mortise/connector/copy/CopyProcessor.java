@@ -34,6 +34,11 @@ final class CopyProcessor implements ProcessorConnector {
     }
 
     @Override
+    public boolean emitsEveryRecord(Settings settings) {
+        return true;
+    }
+
+    @Override
     public List<String> outputs(Settings settings) {
         return List.of(settings.text(OUTPUT));
     }

@@ -76,6 +76,11 @@ final class OffloadProcessor implements ProcessorConnector {
     }
 
     @Override
+    public boolean emitsEveryRecord(Settings settings) {
+        return true;
+    }
+
+    @Override
     public List<String> outputs(Settings settings) {
         return List.of(settings.text("output.topic"));
     }

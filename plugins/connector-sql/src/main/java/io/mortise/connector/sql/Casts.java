@@ -7,14 +7,22 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts values between types. */
 final class Casts {
     private static final Pattern NUMBER =
             Pattern.compile("[+-]?(\\d{1,400}(\\.\\d{0,400})?|\\.\\d{1,400})([eE][+-]?\\d{1,3})?");
+
+    /** ISO 8601, also with a space instead of the T, and with an offset such as +0200. */
+    private static final Pattern LENIENT_TIME =
+            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[Tt ]([\\d:.]{5,18}) ?([Zz]|[+-][\\d:]{2,8})");
 
     private Casts() {}
 
@@ -58,10 +66,21 @@ final class Casts {
             throw Values.expected("a time", value);
         }
         try {
-            return OffsetDateTime.parse(text).toInstant().toEpochMilli();
+            return parseTime(text).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException("expected a time such as 2026-01-31T12:00:00Z", e);
+            throw new IllegalArgumentException(
+                    "expected a time with its offset from UTC, such as 2026-01-31T12:00:00Z", e);
         }
+    }
+
+    private static OffsetDateTime parseTime(String text) {
+        Matcher parts = LENIENT_TIME.matcher(text);
+        return parts.matches()
+                ? OffsetDateTime.of(
+                        LocalDate.parse(parts.group(1)),
+                        LocalTime.parse(parts.group(2)),
+                        ZoneOffset.of(parts.group(3).toUpperCase(Locale.ROOT)))
+                : OffsetDateTime.parse(text);
     }
 
     /** Uses an exponent only for very small and very large numbers, as DuckDB does. */

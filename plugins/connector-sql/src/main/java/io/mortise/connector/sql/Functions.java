@@ -73,6 +73,10 @@ final class Functions {
         };
     }
 
+    static void requireKnown(Term call) {
+        var _ = compile(call, List.of());
+    }
+
     static void requireArguments(Term call, int min, int max) {
         int count = call.arguments().size();
         if (count < min || count > max) {

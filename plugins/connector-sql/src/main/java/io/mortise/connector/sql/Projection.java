@@ -50,13 +50,21 @@ final class Projection<R> {
                 continue;
             }
             try {
-                JsonWriter.appendField(json, column.getKey(), column.getValue().evaluate(row));
+                JsonWriter.appendField(
+                        json, column.getKey(), plain(column.getValue().evaluate(row)));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         "column " + column.getKey() + ": " + e.getMessage(), e);
             }
         }
         return json.append('}').toString().getBytes(UTF_8);
+    }
+
+    /** Avoids Java's exponent for numbers such as epoch seconds. */
+    private static @Nullable Object plain(@Nullable Object value) {
+        return value instanceof Double real && Math.abs(real) >= 1e7 && Math.abs(real) < 1e16
+                ? new VerbatimNumber(Casts.text(real), real)
+                : value;
     }
 
     byte @Nullable [] key(R row, byte @Nullable [] defaultKey) {

@@ -11,6 +11,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Runs an SQL query on the records of topics. */
 final class QueryConnector implements ProcessorConnector {
@@ -79,6 +80,16 @@ final class QueryConnector implements ProcessorConnector {
                 + window.advanceMillis()
                 + " "
                 + new QueryPlanner(settings).windowed().signature();
+    }
+
+    @Override
+    public boolean acceptsState(Settings settings, Map<String, String> state) {
+        return !WindowState.hasOpenWindows(state);
+    }
+
+    @Override
+    public boolean emitsEveryRecord(Settings settings) {
+        return !QuerySettings.isWindowed(settings) && !new QueryPlanner(settings).hasWhere();
     }
 
     @Override

@@ -27,6 +27,10 @@ final class QueryPlanner {
         this.statement = parser(QuerySettings.SQL).statement();
     }
 
+    boolean hasWhere() {
+        return statement.where() != null;
+    }
+
     SelectQuery select() {
         Term grouping =
                 statement.groups().isEmpty() ? statement.having() : statement.groups().getFirst();

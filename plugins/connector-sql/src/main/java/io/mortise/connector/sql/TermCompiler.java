@@ -27,6 +27,10 @@ abstract class TermCompiler<R> {
         if (resolved != null) {
             return resolved;
         }
+        if (term.kind() == Term.Kind.FUNCTION) {
+            // An unknown aggregate would otherwise be reported as a fault of its argument.
+            Functions.requireKnown(term);
+        }
         List<Evaluator<R>> arguments = new ArrayList<>();
         for (Term argument : term.arguments()) {
             arguments.add(compile(argument));

@@ -71,6 +71,11 @@ final class WindowState {
         savedWatermarkMillis = watermarkMillis;
     }
 
+    /** Returns true if a stored state has more than the watermark. */
+    static boolean hasOpenWindows(Map<String, String> stored) {
+        return !stored.keySet().stream().allMatch(WATERMARK::equals);
+    }
+
     private void load(String stateKey, String value) {
         if (stateKey.equals(WATERMARK)) {
             watermarkMillis = Long.parseLong(value);

@@ -30,6 +30,9 @@ final class WindowTask extends RecordProcessor {
     /** A shorter pause of the input never lets the clock close a window, even without a grace. */
     private static final long MIN_QUIET_MILLIS = 1_000;
 
+    /** As milliseconds, this is in January 1970; as seconds, it is in 2001. */
+    private static final long MIN_EPOCH_SECONDS = 1_000_000_000;
+
     private final TaskContext context;
     private final Clock clock;
     private final WindowQuery query;
@@ -182,6 +185,16 @@ final class WindowTask extends RecordProcessor {
         long time = Casts.epochMillis(query.time().evaluate(row));
         if (time < 0) {
             throw new IllegalArgumentException("the record's time is before 1970");
+        }
+        if (time >= MIN_EPOCH_SECONDS
+                && time <= (nowMillis + spec.futureMillis()) / 1_000
+                && context.settings().has(QuerySettings.TIME)) {
+            throw new IllegalArgumentException(
+                    "the record's time "
+                            + Instant.ofEpochMilli(time)
+                            + " seems to be in epoch seconds, but "
+                            + QuerySettings.TIME
+                            + " must give milliseconds: multiply it by 1000");
         }
         if (time > nowMillis + spec.futureMillis()) {
             throw new IllegalArgumentException(

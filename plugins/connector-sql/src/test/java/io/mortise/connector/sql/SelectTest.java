@@ -50,6 +50,10 @@ class SelectTest {
                     payload | "\\ud800\\u0000" | {"payload":"\\ud800\\u0000"}
                     typeof(payload) a, typeof(payload.x) b | [] | {"a":"array","b":"null"}
                     format_time(parse_time(payload)) a | "2026-01-31T12:00:00+01:00" | {"a":"2026-01-31T11:00:00Z"}
+                    format_time(payload) a | "2026-03-29T02:30:00+0200" | {"a":"2026-03-29T00:30:00Z"}
+                    format_time(payload) a | "2026-03-29 02:30:00.25-02" | {"a":"2026-03-29T04:30:00.250Z"}
+                    format_time(payload) a | "2026-03-29 02:30 +05:30" | {"a":"2026-03-28T21:00:00Z"}
+                    floor(payload / 1000) a, payload / -1000 b | 1798543800623 | {"a":1798543800.0,"b":-1798543800.623}
                     """)
     void selects(String columns, String input, String result) throws Exception {
         assertThat(run("select " + columns + " from input;", input).values("out"))
@@ -66,6 +70,8 @@ class SelectTest {
                     payload.a | {"a":1} {} | not JSON
                     payload > 3 | "secret" | cannot compare the types string and number
                     CAST(payload AS DOUBLE) | "secret" | cannot cast
+                    parse_time(payload) | "2026-03-29 02:30:00" | with its offset from UTC
+                    parse_time(payload) | "2026-02-30 02:30:00Z" | expected a time
                     sqrt(payload) | -1 | sqrt: a result is not a finite number
                     payload * payload | 18446744073709551615 | exceeds 128 bits
                     """)

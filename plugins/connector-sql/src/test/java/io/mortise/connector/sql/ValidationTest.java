@@ -22,6 +22,24 @@ class ValidationTest {
                         .collect(Collectors.joining("\n"));
     }
 
+    @Test
+    void anUnknownAggregateIsNamed() {
+        assertThat(faults("SELECT median(payload.v) FROM input", WINDOW))
+                .contains("unknown function median");
+    }
+
+    @Test
+    void onlyAQueryWithoutWhereAndWindowsEmitsEveryRecord() {
+        var connector = new QueryConnector();
+        assertThat(connector.emitsEveryRecord(QueryRun.settingsOf("SELECT key FROM input")))
+                .isTrue();
+        assertThat(
+                        connector.emitsEveryRecord(
+                                QueryRun.settingsOf("SELECT * FROM input WHERE key = 'a'")))
+                .isFalse();
+        assertThat(connector.emitsEveryRecord(QueryRun.settingsOf(COUNT, WINDOW))).isFalse();
+    }
+
     /** The sign » marks the expected position. */
     @ParameterizedTest
     @ValueSource(

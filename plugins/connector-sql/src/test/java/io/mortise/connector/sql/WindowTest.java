@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.connector.Settings;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -37,6 +39,25 @@ class WindowTest {
         assertThat(run.values("out.late")).containsExactly("16");
         assertThat(run.increments()).containsExactly("late_records");
         assertThat(run.state()).containsOnlyKeys("watermark");
+    }
+
+    @Test
+    void onlyAStateWithoutOpenWindowsSuitsAnotherQuery() throws Exception {
+        var run = new QueryRun(SUM, SIZE);
+        Settings other = QueryRun.settingsOf("SELECT max(payload) FROM input", SIZE);
+        run.put(1, "1");
+
+        assertThat(new QueryConnector().acceptsState(other, run.commit().state())).isFalse();
+        assertThat(new QueryConnector().acceptsState(other, run.end().state())).isTrue();
+    }
+
+    @Test
+    void aTimeInEpochSecondsIsRejectedWithItsRemedy() throws Exception {
+        var run = new QueryRun(SUM, SIZE, "window.time=payload", "window.future.ms=2000000000000");
+        run.put(1, "1798543800");
+        run.put(1, "999999999");
+
+        assertThat(run.rejections()).singleElement().asString().contains("multiply it by 1000");
     }
 
     @Test

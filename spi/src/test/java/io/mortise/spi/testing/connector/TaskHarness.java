@@ -225,6 +225,11 @@ abstract class TaskHarness implements AutoCloseable {
         }
 
         @Override
+        public boolean hasDeadLetterTopic() {
+            return given.containsKey("errors.deadletterqueue.topic.name");
+        }
+
+        @Override
         public int index() {
             return 0;
         }

@@ -102,6 +102,11 @@ public final class EnrichProcessor implements ProcessorConnector {
     }
 
     @Override
+    public boolean emitsEveryRecord(Settings settings) {
+        return true;
+    }
+
+    @Override
     public List<String> outputs(Settings settings) {
         return List.of(settings.text("output.topic"));
     }

@@ -138,6 +138,13 @@ public final class Webhook implements AutoCloseable {
         return answer(request);
     }
 
+    /** Sends a GET request to another URL of the server, and returns the response's status. */
+    public int status(URI url) throws IOException, InterruptedException, DeniedAddressException {
+        HttpRequest request =
+                request(settings).uri(url).version(HttpClient.Version.HTTP_1_1).build();
+        return new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await().statusCode();
+    }
+
     private WebhookResponse answer(HttpRequest request)
             throws IOException, InterruptedException, DeniedAddressException {
         return classify(new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await());

@@ -5,6 +5,7 @@ package io.mortise.connector.http.enrich;
 import io.mortise.connector.http.client.AddressGuard.DeniedAddressException;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
+import io.mortise.connector.http.enrich.FailureTriage.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.PartialWriteException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,10 +33,16 @@ final class EnrichTask extends RecordProcessor {
     /** A batch ends early at this much output, which is below the broker's limit. */
     private static final long MAX_OUTPUT_BYTES = 32 << 20;
 
+    /** The later records, and the bytes of a batch, in which the triage seeks a success. */
+    private static final int MAX_COMPARED_RECORDS = 16;
+
+    private static final long COMPARED_BYTES = 4 << 20;
+
     private final TaskContext context;
     private final Clock clock;
     private final Enrichment enrichment;
     private final Pacing pacing;
+    private final FailureTriage triage;
     private final int maxResponseBytes;
 
     /** Waits for the output of each record whose request was sent, oldest first. */
@@ -54,6 +62,7 @@ final class EnrichTask extends RecordProcessor {
         this.clock = context.plugin().clock();
         this.enrichment = new Enrichment(context.settings());
         this.pacing = new Pacing((int) context.settings().integer("requests.max"));
+        this.triage = new FailureTriage(context);
         this.maxResponseBytes = (int) context.settings().integer("response.max.bytes");
     }
 
@@ -73,7 +82,7 @@ final class EnrichTask extends RecordProcessor {
 
     @Override
     public long maxBatchBytes() {
-        return pacing.batchBytes();
+        return Math.max(pacing.batchBytes(), triage.hasSuspect() ? COMPARED_BYTES : 0);
     }
 
     @Override
@@ -126,17 +135,40 @@ final class EnrichTask extends RecordProcessor {
         if (record.value() == null) {
             return () -> enrichment.tombstone(record);
         }
-        byte[] body;
+        Request request;
         try {
-            body = enrichment.request(record);
+            request = request(record);
         } catch (IllegalArgumentException invalid) {
             return () -> {
                 throw invalid;
             };
         }
-        Webhook.Exchange exchange =
-                Objects.requireNonNull(webhook).begin(id(record, body), body, maxResponseBytes);
-        return () -> enrichment.result(record, successfulBody(exchange.await()));
+        Webhook.Exchange exchange = request.begin();
+        return () -> {
+            var response = triage.review(request, exchange.await(), this::laterRequests);
+            return enrichment.result(record, successfulBody(record, response));
+        };
+    }
+
+    private Request request(SinkRecord record) {
+        byte[] body = enrichment.request(record);
+        return new Request(
+                Objects.requireNonNull(webhook), id(record, body), body, maxResponseBytes);
+    }
+
+    /** Returns the requests of the records after the one whose response is being judged. */
+    private List<Request> laterRequests() {
+        List<Request> requests = new ArrayList<>();
+        for (SinkRecord record : batch.subList(sent - inFlight.size(), batch.size())) {
+            try {
+                if (record.value() != null && requests.size() < MAX_COMPARED_RECORDS) {
+                    requests.add(request(record));
+                }
+            } catch (IllegalArgumentException _) {
+                // That record is rejected in its turn.
+            }
+        }
+        return requests;
     }
 
     /** The checksum keeps a server from answering a changed request with a cached result. */
@@ -152,7 +184,8 @@ final class EnrichTask extends RecordProcessor {
                         checksum.getValue());
     }
 
-    private byte[] successfulBody(HttpResponse<byte[]> response) throws RetriableException {
+    private byte[] successfulBody(SinkRecord record, HttpResponse<byte[]> response)
+            throws RetriableException {
         if (response.statusCode() / 100 == 2) {
             if (response.body().length > maxResponseBytes) {
                 throw new IllegalArgumentException(
@@ -169,7 +202,11 @@ final class EnrichTask extends RecordProcessor {
             throw new RefusedException(Reason.INVALID_CONFIG, answer.text());
         }
         notBeforeMillis = clock.wallMillis() + answer.waitMillis();
-        throw new RetriableException(answer.text(), null);
+        throw new RetriableException(
+                "%s (record %s-%d offset %d)"
+                        .formatted(
+                                answer.text(), record.topic(), record.partition(), record.offset()),
+                null);
     }
 
     @Override

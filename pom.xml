@@ -115,6 +115,7 @@
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <avro.version>1.12.1</avro.version>
         <protobuf.version>4.33.2</protobuf.version>
+        <google-common-protos.version>2.63.1</google-common-protos.version>
         <json-schema-validator.version>2.0.8</json-schema-validator.version>
         <postgresql.version>42.7.14</postgresql.version>
         <mongodb.version>5.14.0</mongodb.version>

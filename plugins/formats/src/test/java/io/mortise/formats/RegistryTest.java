@@ -120,6 +120,42 @@ final class RegistryTest {
     }
 
     @Test
+    void knowsTheImportsThatSerializersDoNotRegister() {
+        register(
+                "/schemas/ids/1",
+                "PROTOBUF",
+                """
+                syntax = "proto3";
+                import "confluent/meta.proto";
+                import "confluent/type/decimal.proto";
+                import "google/type/date.proto";
+                message Order {
+                  google.type.Date day = 1;
+                  confluent.type.Decimal price = 2 [(confluent.field_meta) = {params: [{key: "scale", value: "2"}]}];
+                }
+                """);
+
+        assertThat(
+                        decode(
+                                converter("protobuf"),
+                                1,
+                                "00" + "0a0708ea0f1003181d" + "12070a016410031802"))
+                .isEqualTo(
+                        "{\"day\":{\"year\":2026,\"month\":3,\"day\":29},\"price\":{\"value\":\"ZA==\",\"precision\":3,\"scale\":2}}");
+    }
+
+    @Test
+    void acceptsAvroNamesThatRegistriesAccept() {
+        register(
+                "/schemas/ids/1",
+                "AVRO",
+                "{'type':'record','name':'Value','namespace':'shop-db.orders','fields':[{'name':'order-id','type':'int'}]}"
+                        .replace('\'', '"'));
+
+        assertThat(decode(converter("avro"), 1, "0e")).isEqualTo("{\"order-id\":7}");
+    }
+
+    @Test
     void followsReferences() {
         register(
                 "/subjects/Size/versions/1",

@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 
 import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 
 import java.io.ByteArrayOutputStream;
@@ -71,8 +72,8 @@ public final class AvroFormat implements RecordFormat {
     }
 
     private static RegistryConverter.Decoder decoder(RegisteredSchema registered) {
-        // Registries accept invalid defaults, which play no part in decoding.
-        var parser = new Schema.Parser().setValidateDefaults(false);
+        // Registries accept invalid names and defaults, which play no part in decoding.
+        var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         registered.references().values().stream().distinct().forEach(it -> parse(parser, it));
         Schema schema = parse(parser, registered.text());
         if (schema.getType() == Schema.Type.BYTES) {

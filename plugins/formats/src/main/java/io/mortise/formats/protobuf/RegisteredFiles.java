@@ -3,15 +3,35 @@
 package io.mortise.formats.protobuf;
 
 import com.google.protobuf.AnyProto;
+import com.google.protobuf.ApiProto;
 import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DurationProto;
 import com.google.protobuf.EmptyProto;
 import com.google.protobuf.FieldMaskProto;
+import com.google.protobuf.SourceContextProto;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
+import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
+import com.google.type.CalendarPeriodProto;
+import com.google.type.ColorProto;
+import com.google.type.DateProto;
+import com.google.type.DateTimeProto;
+import com.google.type.DayOfWeekProto;
+import com.google.type.DecimalProto;
+import com.google.type.ExprProto;
+import com.google.type.FractionProto;
+import com.google.type.IntervalProto;
+import com.google.type.LatLngProto;
+import com.google.type.LocalizedTextProto;
+import com.google.type.MoneyProto;
+import com.google.type.MonthProto;
+import com.google.type.PhoneNumberProto;
+import com.google.type.PostalAddressProto;
+import com.google.type.QuaternionProto;
+import com.google.type.TimeOfDayProto;
 
 import io.mortise.formats.registry.RegisteredSchema;
 
@@ -36,7 +56,43 @@ final class RegisteredFiles {
                     FieldMaskProto.getDescriptor(),
                     StructProto.getDescriptor(),
                     TimestampProto.getDescriptor(),
-                    WrappersProto.getDescriptor());
+                    WrappersProto.getDescriptor(),
+                    ApiProto.getDescriptor(),
+                    SourceContextProto.getDescriptor(),
+                    TypeProto.getDescriptor());
+
+    /** Further imports that need no reference, although a schema may have one. */
+    private static final List<FileDescriptor> COMMON_TYPES =
+            List.of(
+                    CalendarPeriodProto.getDescriptor(),
+                    ColorProto.getDescriptor(),
+                    DateProto.getDescriptor(),
+                    DateTimeProto.getDescriptor(),
+                    DayOfWeekProto.getDescriptor(),
+                    DecimalProto.getDescriptor(),
+                    ExprProto.getDescriptor(),
+                    FractionProto.getDescriptor(),
+                    IntervalProto.getDescriptor(),
+                    LatLngProto.getDescriptor(),
+                    LocalizedTextProto.getDescriptor(),
+                    MoneyProto.getDescriptor(),
+                    MonthProto.getDescriptor(),
+                    PhoneNumberProto.getDescriptor(),
+                    PostalAddressProto.getDescriptor(),
+                    QuaternionProto.getDescriptor(),
+                    TimeOfDayProto.getDescriptor());
+
+    /**
+     * Confluent's own files, which its serializers do not register either. The first declares only
+     * options, which play no part in decoding.
+     */
+    private static final Map<String, String> CONFLUENT =
+            Map.of(
+                    "confluent/meta.proto",
+                    "syntax = 'proto3'; package confluent;",
+                    "confluent/type/decimal.proto",
+                    "syntax = 'proto3'; package confluent.type; message Decimal { bytes value = 1;"
+                            + " uint32 precision = 2; int32 scale = 3; }");
 
     private RegisteredFiles() {}
 
@@ -44,6 +100,11 @@ final class RegisteredFiles {
     static Map<String, FileDescriptorProto> of(RegisteredSchema schema) {
         Map<String, FileDescriptorProto> files = new HashMap<>();
         BUILT_IN.forEach(it -> files.put(it.getName(), it.toProto()));
+        Map<String, FileDescriptorProto> common = new HashMap<>();
+        COMMON_TYPES.forEach(it -> common.put(it.getName(), it.toProto()));
+        CONFLUENT.forEach((name, text) -> add(name, text, common));
+        common.keySet().removeAll(schema.references().keySet());
+        files.putAll(common);
         schema.references().forEach((name, text) -> add(name, text, files));
         add(ROOT, schema.text(), files);
         return files;

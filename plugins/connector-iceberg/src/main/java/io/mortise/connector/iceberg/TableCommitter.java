@@ -9,11 +9,14 @@ import io.mortise.spi.connector.SinkTask.SinkPartition;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.ExpireSnapshots;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.LocationProvider;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,12 @@ final class TableCommitter {
     static final String EXPIRE_SNAPSHOTS = "mortise.expire-snapshots";
 
     static final int COMMITS_PER_EXPIRY = 20;
+
+    /** A quarter of the metadata that the sink can load. */
+    private static final long MAX_SNAPSHOT_BYTES = 16 << 20;
+
+    /** The size of a snapshot in the metadata, without its summary. */
+    private static final int SNAPSHOT_OVERHEAD_BYTES = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(TableCommitter.class);
 
@@ -96,11 +105,35 @@ final class TableCommitter {
             unused.forEach(table.io()::deleteFile);
             if (committed.sequence() % COMMITS_PER_EXPIRY == 0
                     && operations.current().propertyAsBoolean(EXPIRE_SNAPSHOTS, false)) {
-                table.expireSnapshots().commit();
+                expireSnapshots();
             }
         } catch (RuntimeException e) {
             LOG.warn("Cannot remove old metadata of table {}: {}", table.name(), e.toString());
         }
+    }
+
+    /**
+     * Expires snapshots by their age, and younger ones too if the metadata would grow too large.
+     */
+    private void expireSnapshots() {
+        TableMetadata metadata = operations.current();
+        ExpireSnapshots expiry = table.expireSnapshots();
+        long maxAgeMillis =
+                metadata.propertyAsLong(
+                        TableProperties.MAX_SNAPSHOT_AGE_MS,
+                        TableProperties.MAX_SNAPSHOT_AGE_MS_DEFAULT);
+        long bytes = 0;
+        for (Snapshot snapshot : metadata.snapshots().reversed()) {
+            bytes += SNAPSHOT_OVERHEAD_BYTES + String.valueOf(snapshot.summary()).length();
+            if (bytes > MAX_SNAPSHOT_BYTES) {
+                expiry.expireOlderThan(
+                        Math.max(
+                                snapshot.timestampMillis(),
+                                metadata.lastUpdatedMillis() - maxAgeMillis));
+                break;
+            }
+        }
+        expiry.commit();
     }
 
     private Checkpoint readCheckpoint(TableMetadata metadata) {

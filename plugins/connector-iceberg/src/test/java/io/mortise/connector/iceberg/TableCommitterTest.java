@@ -103,6 +103,25 @@ final class TableCommitterTest {
     }
 
     @Test
+    void youngSnapshotsExpireIfTheMetadataGrowsTooLarge() throws Exception {
+        table().updateProperties().set(TableCommitter.EXPIRE_SNAPSHOTS, "true").commit();
+        TableCommitter committer = committer(1);
+        Snapshot first = table().currentSnapshot();
+        append(committer, 0);
+        Snapshot tagged = table().currentSnapshot();
+        table().manageSnapshots().createTag("v1", tagged.snapshotId()).commit();
+        for (int i = 1; i < TableCommitter.COMMITS_PER_EXPIRY - 2; i++) {
+            append(committer, i);
+        }
+        table().newAppend().set("filler", "x".repeat(17 << 20)).commit();
+        append(committer, TableCommitter.COMMITS_PER_EXPIRY - 2);
+
+        assertThat(table().snapshot(first.snapshotId())).isNull();
+        assertThat(table().snapshot(tagged.snapshotId())).isNotNull();
+        assertThat(Tables.rows(table().newScan())).isEqualTo(TableCommitter.COMMITS_PER_EXPIRY - 1);
+    }
+
+    @Test
     void addsColumnsButRefusesOtherTypesAndPartitions() {
         RowMapping wider = mapping("note:json, id:long");
         TableSchema.extend(table(), wider.schema());

@@ -36,7 +36,8 @@ final class SpiDefaultsTest {
      */
     private static final Set<String> DERIVED =
             Set.of(
-                    "HeldMessages.hold/4",
+                    "Connection.origin/0",
+"HeldMessages.hold/4",
                     "Partition.append/6",
                     "Queue.addFilter/2",
                     "Queue.removeFilter/2",

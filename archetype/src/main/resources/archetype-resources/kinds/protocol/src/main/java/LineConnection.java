@@ -109,6 +109,7 @@ final class LineConnection extends OpenConnection {
                         connection().remote());
         security.authenticate(
                 credentials,
+                connection().origin(),
                 () -> !connection().channel().isActive(),
                 loop.executor(),
                 this::authenticated);

@@ -273,7 +273,15 @@ class JdbcAuthenticatorTest {
     void tenantsAndGroupsComeFromTheConfiguredColumns() throws Exception {
         assertThat(logIn(open("tenant", "other"), "ann", "secret")).isEqualTo("other/ann []");
         Authenticator users =
-                open("query", ALL_COLUMNS, "tenantColumn", "org", "groupsColumn", "roles");
+                open(
+                        "query",
+                        ALL_COLUMNS,
+                        "tenant",
+                        "-",
+                        "tenantColumn",
+                        "org",
+                        "groupsColumn",
+                        "roles");
         assertThat(logIn(users, "ann", "secret")).isEqualTo("acme/ann [night shift, staff]");
         assertThat(poll(users, "acme", "ann")).containsOnly("night shift", "staff");
         assertThat(poll(users, "default", "ann")).isNull();
@@ -281,7 +289,12 @@ class JdbcAuthenticatorTest {
 
         String tooMany =
                 IntStream.range(0, 257).mapToObj(it -> "g" + it).collect(Collectors.joining(","));
-        for (String change : List.of("org = NULL", "org = 'acme', roles = '" + tooMany + "'")) {
+        for (String change :
+                List.of(
+                        "org = NULL",
+                        "org = 'acme', roles = '" + tooMany + "'",
+                        "roles = '[\"locked\"]'",
+                        "roles = '{a,locked}'")) {
             database.update("ann", change);
             assertThat(logIn(users, "ann", "secret")).isEqualTo(WRONG);
             assertThat(poll(users, "acme", "ann")).isNull();

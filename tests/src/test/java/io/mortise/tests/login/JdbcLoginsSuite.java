@@ -24,6 +24,7 @@ abstract class JdbcLoginsSuite extends ExternalLoginsSuite {
         database = UserDatabase.create(kind());
         database.execute("CREATE TABLE calls (purpose text, name text)");
         Map<String, Object> settings = new HashMap<>(database.settings());
+        settings.remove("tenant");
         settings.putAll(
                 Map.of("timeoutSeconds", 60, "tenantColumn", "org", "groupsColumn", "roles"));
         String query;

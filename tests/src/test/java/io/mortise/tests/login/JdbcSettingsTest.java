@@ -32,7 +32,9 @@ class JdbcSettingsTest {
                     "url",
                     "jdbc:postgresql://127.0.0.1:" + FreePorts.next() + "/fleet",
                     "query",
-                    UserDatabase.QUERY);
+                    UserDatabase.QUERY,
+                    "tenant",
+                    "default");
 
     @AfterEach
     void close() {
@@ -98,6 +100,7 @@ class JdbcSettingsTest {
                     | pbkdf2Iterations is 1000001, but must be from 1 to 1000000
                     superuserGroup;* | superuserGroup is not a valid name
                     tenant;a/b | tenant is invalid
+                    tenant;- | tenant or 'tenantColumn' is required
                     tenant;acme;tenantColumn;org | tenant cannot be combined
                     driverFolder;drivers | driverFolder is not needed for PostgreSQL
                     maxConnections;65 | maxConnections is 65, but must be from 1 to 64

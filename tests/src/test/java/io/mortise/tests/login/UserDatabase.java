@@ -83,11 +83,18 @@ record UserDatabase(Kind kind, String url, String admin, Step stopper, Step star
     /** Returns settings of auth-jdbc, with a timeout that a busy machine does not reach. */
     Map<String, String> settings() {
         return Map.of(
-                "url", url,
-                "user", "broker",
-                "password", ACCOUNT_PASSWORD,
-                "query", QUERY,
-                "timeoutSeconds", "60");
+                "url",
+                url,
+                "user",
+                "broker",
+                "password",
+                ACCOUNT_PASSWORD,
+                "query",
+                QUERY,
+                "tenant",
+                "default",
+                "timeoutSeconds",
+                "60");
     }
 
     /** Adds a user with the password {@code secret}. */

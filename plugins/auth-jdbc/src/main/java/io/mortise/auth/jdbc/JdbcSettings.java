@@ -191,6 +191,10 @@ final class JdbcSettings {
         String tenantColumn = config.optional("tenantColumn");
         if (tenantColumn != null) {
             forbid("cannot be combined with 'tenantColumn'", "tenant");
+        } else if (config.optional("tenant") == null) {
+            // An unset variable in a template must not move the users to the most privileged
+            // tenant.
+            throw invalid("tenant", "or 'tenantColumn' is required; the usual tenant is 'default'");
         }
         return new RowReader.Columns(
                 tenant(), tenantColumn, config.optional("groupsColumn"), superuserGroup);

@@ -145,7 +145,16 @@ final class RowReader {
     Set<String> groups(Row row) throws InvalidRowException {
         Set<String> groups = new HashSet<>();
         if (columns.groupsColumn() != null) {
-            Stream.of(row.text(columns.groupsColumn()).split(",", -1))
+            String list = row.text(columns.groupsColumn()).strip();
+            if (list.startsWith("[") || list.startsWith("{")) {
+                // Split at its commas, it would give other names than those in the rules.
+                throw new InvalidRowException(
+                        "its '"
+                                + columns.groupsColumn()
+                                + "' is JSON or the text of an array; select names that are"
+                                + " separated by commas");
+            }
+            Stream.of(list.split(",", -1))
                     .map(String::strip)
                     .filter(GroupNames::isValid)
                     .forEach(groups::add);

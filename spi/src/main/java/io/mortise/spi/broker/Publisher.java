@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
+import io.mortise.spi.Registration;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -42,6 +44,18 @@ public interface Publisher extends AutoCloseable {
      */
     default void skipStorageCheck() {
         // Default for a broker without quotas.
+    }
+
+    /**
+     * Checks the quota of delayed bytes once for several messages, such as those of a transaction.
+     * That quota then refuses none of this publisher's messages until the result is closed. Close
+     * it on the event loop, when their callbacks have been called.
+     *
+     * @throws io.mortise.spi.RefusedException with {@code QUOTA_EXCEEDED} if the tenant has reached
+     *     the quota
+     */
+    default Registration admitDelayed() {
+        return () -> {}; // default for a broker without quotas
     }
 
     /**

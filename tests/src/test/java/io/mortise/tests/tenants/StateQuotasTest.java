@@ -18,6 +18,9 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCo
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
@@ -33,6 +36,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** The quotas of sessions, and of retained and delayed messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -178,6 +184,58 @@ class StateQuotasTest {
 
             retain(device, "t/1", "");
             retain(device, "t/3", "x");
+        }
+    }
+
+    @Test
+    void delayedBytesAcceptsOrRefusesAWholeAmqpTransaction() throws Exception {
+        var tenant = LimitedTenant.create(broker, "batches");
+        tenant.limit(broker, "delayed.bytes", 15_000);
+        var later =
+                new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 86_400_000)).build();
+        try (Connection connection = tenant.account().amqp(broker)) {
+            Channel channel = connection.createChannel();
+            channel.exchangeDeclare(
+                    "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "direct"));
+            channel.queueDeclare("jobs", true, false, false, Map.of());
+            channel.queueBind("jobs", "later", "k");
+            channel.txSelect();
+            for (int i = 0; i < 4; i++) {
+                channel.basicPublish("later", "k", later, LARGE.getBytes(UTF_8));
+            }
+            channel.txCommit();
+            long used = tenant.used(broker, "delayed.bytes");
+            assertThat(used).isGreaterThanOrEqualTo(4L * LARGE.length());
+
+            channel.basicPublish("", "jobs", null, "refused".getBytes(UTF_8));
+            channel.basicPublish("later", "k", later, LARGE.getBytes(UTF_8));
+            assertThatThrownBy(channel::txCommit)
+                    .hasStackTraceContaining("reply-code=406")
+                    .hasStackTraceContaining("delayed.bytes");
+
+            Channel other = connection.createChannel();
+            BlockingQueue<String> received = new LinkedBlockingQueue<>();
+            other.basicConsume(
+                    "jobs",
+                    true,
+                    (_, it) -> received.add(new String(it.getBody(), UTF_8)),
+                    _ -> {});
+            other.txSelect();
+            other.basicPublish("", "jobs", null, "at once".getBytes(UTF_8));
+            other.txCommit();
+            assertThat(received.take()).isEqualTo("at once");
+
+            Channel confirmed = connection.createChannel();
+            confirmed.confirmSelect();
+            confirmed.basicPublish("later", "k", later, LARGE.getBytes(UTF_8));
+            assertThat(confirmed.waitForConfirms()).isFalse();
+
+            Channel unconfirmed = connection.createChannel();
+            unconfirmed.basicPublish("later", "k", later, LARGE.getBytes(UTF_8));
+            Await.until("the end of the channel without confirms", () -> !unconfirmed.isOpen());
+            assertThat(unconfirmed.getCloseReason())
+                    .hasMessageContainingAll("406", "delayed.bytes");
+            assertThat(tenant.used(broker, "delayed.bytes")).isEqualTo(used);
         }
     }
 

@@ -183,6 +183,11 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
         return hold(new Batch(owner, topic, partition, List.of(message), bytes, null, true));
     }
 
+    @Override
+    public @Nullable Refusal checkQuota(TenantId tenant) {
+        return limits.quotaRefusal(bytesOf(tenant), tenant);
+    }
+
     private CompletionStage<Long> hold(Batch batch) {
         Refusal refusal =
                 refusal(batch.topic(), batch.partition(), batch.messages(), batch.bytes());
@@ -258,7 +263,7 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
                 messages.stream().filter(it -> it.dueMillis() == HeldMessage.UNDECIDED).count();
         Refusal refusal = limits.refusal(holding.index(), topic, messages.size(), undecided);
         if (refusal == null && !batch.exempt()) {
-            refusal = limits.quotaRefusal(holding.index(), topic.tenant());
+            refusal = limits.quotaRefusal(holding.index().bytes(topic.tenant()), topic.tenant());
         }
         if (refusal == null && (undecided > 0 || HeldLimits.hasMany(holding.index(), topic))) {
             refusal = services.memory().admit("a delayed or uncommitted message");

@@ -32,9 +32,9 @@ public record HeldLimits(
     }
 
     /** Returns a refusal if a tenant has reached its quota, otherwise null. */
-    @Nullable Refusal quotaRefusal(HeldIndex index, TenantId tenant) {
+    @Nullable Refusal quotaRefusal(long bytes, TenantId tenant) {
         long limit = quotaBytes.applyAsLong(tenant);
-        long bytes = index.bytes(tenant);
+
         return bytes < limit
                 ? null
                 : new Refusal(

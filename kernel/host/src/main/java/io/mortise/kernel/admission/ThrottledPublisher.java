@@ -3,6 +3,7 @@
 package io.mortise.kernel.admission;
 
 import io.mortise.kernel.runtime.PluginResources;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
@@ -58,6 +59,11 @@ final class ThrottledPublisher implements Publisher {
     @Override
     public void skipStorageCheck() {
         publisher.skipStorageCheck();
+    }
+
+    @Override
+    public Registration admitDelayed() {
+        return publisher.admitDelayed();
     }
 
     @Override

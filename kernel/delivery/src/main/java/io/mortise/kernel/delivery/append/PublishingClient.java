@@ -24,6 +24,11 @@ public interface PublishingClient extends Security.Client {
         return false;
     }
 
+    /** Returns true if the quota of delayed bytes must not refuse the message. */
+    default boolean isDelayAdmitted() {
+        return isExemptFromQuotas();
+    }
+
     /**
      * Returns the client id in UTF-8 if readers need to know the message's publisher, otherwise
      * null.

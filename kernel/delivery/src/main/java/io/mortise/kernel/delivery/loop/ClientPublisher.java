@@ -8,13 +8,17 @@ import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.feed.Subscriber;
 import io.mortise.kernel.delivery.publish.AuthorizedPublishing;
+import io.mortise.kernel.delivery.publish.ExemptHolding;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Publishes for one client, with or without a session. Tracks the client's backpressure, and
@@ -27,11 +31,17 @@ public final class ClientPublisher implements PublishingClient {
     private @Nullable PublishingClient authorized;
     private @Nullable Runnable settled;
     private int stalls;
+    private int delayAdmissions;
 
     /** The publishing client. */
     public interface Client extends Security.Client {
         /** Returns true if the protocol has checked the quota of stored bytes for its messages. */
         default boolean checksStorage() {
+            return false;
+        }
+
+        /** Returns true if the protocol has transactions, but cannot call {@link #admitDelayed}. */
+        default boolean predatesDelayAdmission() {
             return false;
         }
 
@@ -95,6 +105,25 @@ public final class ClientPublisher implements PublishingClient {
             context.turn.loop().execute(() -> callback.completed(full));
         }
         return false;
+    }
+
+    /** See {@link io.mortise.spi.broker.Publisher#admitDelayed}. */
+    public Registration admitDelayed() {
+        Refusal full =
+                context.delivery.services().held() instanceof ExemptHolding held
+                        ? held.checkQuota(principal().tenant())
+                        : null;
+        if (full != null) {
+            throw full.asException();
+        }
+        delayAdmissions++;
+        var open = new AtomicBoolean(true);
+        return () -> delayAdmissions -= open.getAndSet(false) ? 1 : 0;
+    }
+
+    @Override
+    public boolean isDelayAdmitted() {
+        return delayAdmissions > 0 || client.predatesDelayAdmission();
     }
 
     private PublishingClient withoutRules() {

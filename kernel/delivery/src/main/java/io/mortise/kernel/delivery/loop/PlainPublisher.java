@@ -106,6 +106,17 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
         return skipsStorageCheck || owner.checksStorage();
     }
 
+    /** A refusal during a commit would make such a bundle lose the messages that it consumed. */
+    @Override
+    public boolean predatesDelayAdmission() {
+        return !skipsStorageCheck && owner.checksStorage();
+    }
+
+    @Override
+    public Registration admitDelayed() {
+        return publisher.admitDelayed();
+    }
+
     @Override
     public boolean publishable() {
         return publisher.publishable();

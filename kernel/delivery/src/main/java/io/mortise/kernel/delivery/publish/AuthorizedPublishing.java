@@ -34,6 +34,11 @@ public record AuthorizedPublishing(PublishingClient client) implements Publishin
     }
 
     @Override
+    public boolean isDelayAdmitted() {
+        return client.isDelayAdmitted();
+    }
+
+    @Override
     public byte @Nullable [] origin() {
         return client.origin();
     }

@@ -123,7 +123,7 @@ public final class DelayedPublishes {
     private CompletionStage<Long> store(
             PublishingClient who, PartitionWriter to, HeldMessage message) {
         // AMQP publishes its dead letters as the broker.
-        boolean exempt = who.isExemptFromQuotas() || who.principal().isBroker();
+        boolean exempt = who.isDelayAdmitted() || who.principal().isBroker();
         return exempt && held instanceof ExemptHolding holding
                 ? holding.holdExempt(OWNER, to.topic(), to.index(), message)
                 : held.hold(OWNER, to.topic(), to.index(), message);

@@ -3,9 +3,11 @@
 package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.session.ClientChannel;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.PublishCallback;
@@ -97,6 +99,8 @@ final class Outcomes {
 
         /**
          * Reports the result: an invalid request as an AMQP error, any other refusal as basic.nack.
+         * A channel without confirms is closed at a quota, since its client would not notice
+         * otherwise.
          */
         private static void tell(
                 ClientChannel channel,
@@ -108,6 +112,13 @@ final class Outcomes {
                 Steps.fail(channel, method, error);
             } else if (number > 0) {
                 channel.confirms().complete(number, refusal == null);
+            } else if (refusal != null
+                    && refusal.reason() == Reason.QUOTA_EXCEEDED
+                    && !channel.confirms().isSelected()) {
+                Steps.fail(
+                        channel,
+                        method,
+                        new AmqpException(ReplyCode.PRECONDITION_FAILED, refusal.message()));
             }
         }
     }

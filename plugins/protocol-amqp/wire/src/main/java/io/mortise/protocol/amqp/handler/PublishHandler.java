@@ -13,6 +13,7 @@ import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.Expiration;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -182,6 +183,13 @@ final class PublishHandler {
                             throw new AmqpException(
                                     ReplyCode.PRECONDITION_FAILED, "partial tx completion");
                         });
+    }
+
+    /** Returns true if an exchange will delay a message of a transaction. */
+    boolean isDelayed(ClientChannel channel, Transaction.Held message) {
+        BasicProperties properties = message.properties();
+        return !targets(channel.connection(), message.method(), properties).delayed().isEmpty()
+                && Delay.millis(properties) > 0;
     }
 
     /** Sends basic.nack once the queues that had room have the message. */

@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
@@ -30,6 +31,11 @@ record TracedPublisher(Publisher publisher, Tracing tracing, ClientConnection co
         return tracing.active()
                 ? tracing.publishing(connection.peer(), message, callback)
                 : callback;
+    }
+
+    @Override
+    public Registration admitDelayed() {
+        return publisher.admitDelayed();
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.session.Transaction.Held;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
  * RabbitMQ, it is not atomic across queues. The order ensures that a failed commit settles nothing.
  */
 final class TransactionHandler {
+    private static final Registration NO_ADMISSION = () -> {};
+
     private final PublishHandler publish;
 
     TransactionHandler(PublishHandler publish) {
@@ -67,14 +70,38 @@ final class TransactionHandler {
     private CompletableFuture<Void> store(ClientChannel channel, Transaction transaction) {
         List<CompletableFuture<?>> steps = new ArrayList<>();
         List<Held> messages = transaction.takeMessages();
+        Registration admission = NO_ADMISSION;
         try {
+            admission = admitDelayed(channel, messages);
             messages.forEach(message -> steps.add(publish.commit(channel, message)));
         } finally {
             messages.forEach(message -> message.body().release());
             List<Registration> memory = messages.stream().map(Held::memory).toList();
-            allOf(steps).whenComplete((_, _) -> memory.forEach(Registration::close));
+            Registration admitted = admission;
+            allOf(steps)
+                    .whenComplete(
+                            (_, _) -> {
+                                admitted.close();
+                                memory.forEach(Registration::close);
+                            });
         }
         return allOf(steps);
+    }
+
+    /**
+     * Decides on the quota of delayed bytes before anything is stored, so that it splits nothing.
+     */
+    private Registration admitDelayed(ClientChannel channel, List<Held> messages) {
+        try {
+            return messages.isEmpty()
+                    ? NO_ADMISSION
+                    : channel.connection().publisher().admitDelayed();
+        } catch (RefusedException full) {
+            if (messages.stream().anyMatch(it -> publish.isDelayed(channel, it))) {
+                throw refused(full.refusal().message());
+            }
+            return NO_ADMISSION;
+        }
     }
 
     private static CompletableFuture<Void> settle(ClientChannel channel, Transaction transaction) {

@@ -100,8 +100,16 @@ public abstract class ProtocolFixture {
 
     /** Returns the bytes of live objects on the heap, which includes those of the clients. */
     protected long liveHeapBytes() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        // The serial collector removes all dead objects only in every fourth full collection.
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            least =
+                    Math.min(
+                            least,
+                            ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return least;
     }
 
     @BeforeAll
@@ -161,12 +169,12 @@ public abstract class ProtocolFixture {
     /** Returns the memory of live objects and of Netty's buffers, without the broker's caches. */
     final long usedMemoryBytes() {
         long heapBytes = liveHeapBytes();
-        // Channels use the pooled allocator, and a plugin may use any of Netty's shared ones.
+        // Channels use the pooled allocator. Its chunks may have room from earlier tests, so only
+        // their pinned bytes show growth. A plugin may also use Netty's other shared allocators.
         return heapBytes
-                + Stream.of(
-                                PooledByteBufAllocator.DEFAULT,
-                                UnpooledByteBufAllocator.DEFAULT,
-                                ByteBufAllocator.DEFAULT)
+                + PooledByteBufAllocator.DEFAULT.pinnedDirectMemory()
+                + Stream.of(UnpooledByteBufAllocator.DEFAULT, ByteBufAllocator.DEFAULT)
+                        .filter(it -> !(it instanceof PooledByteBufAllocator))
                         .distinct()
                         .mapToLong(
                                 it ->

@@ -37,7 +37,7 @@ final class SpiDefaultsTest {
     private static final Set<String> DERIVED =
             Set.of(
                     "Connection.origin/0",
-"HeldMessages.hold/4",
+                    "HeldMessages.hold/4",
                     "Partition.append/6",
                     "Queue.addFilter/2",
                     "Queue.removeFilter/2",

@@ -85,6 +85,15 @@ public interface SinkConnector extends Connector {
         return false;
     }
 
+    /**
+     * Returns true if the sink needs to know who published each record. {@link SinkRecord#headers}
+     * then includes the {@link PublisherHeaders} that the broker stored with the record, and never
+     * a client's own header with one of those names.
+     */
+    default boolean needsPublisher(Settings settings) {
+        return false;
+    }
+
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;

@@ -15,10 +15,7 @@ import java.util.Map;
  */
 @ProviderType
 public interface Output {
-    /**
-     * The limit on a connector's state: its keys and values in UTF-8, and {@link
-     * #STATE_ENTRY_BYTES} for each entry. The connector fails if a commit would exceed it.
-     */
+    /** The default of {@link ProcessorConnector#maxStateBytes}. */
     int MAX_STATE_BYTES = 8 << 20;
 
     /** The bytes that each entry of the state counts in addition to its key and value. */
@@ -51,6 +48,21 @@ public interface Output {
      * @throws IllegalStateException if {@link ProcessorConnector#stateSignature} is empty
      */
     void setState(String key, @Nullable String value);
+
+    /**
+     * Returns the current value of a row of a table. Tables change only between batches. A row that
+     * was committed before an input record was written is visible to that record, unless it has
+     * changed again.
+     *
+     * @param table one of {@link ProcessorConnector#tables}
+     * @param key the row's key, as {@link ProcessorConnector#tableKey} returns it
+     * @return null if there is no such row. Otherwise the same array until the row changes, so a
+     *     task can cache what it derives from it. The task must not modify the array
+     * @throws IllegalStateException if the processor has not declared the table
+     */
+    default byte @Nullable [] lookup(String table, String key) {
+        return null;
+    }
 
     /**
      * Returns true if the task has received all records that were stored when its latest batch was

@@ -4,6 +4,10 @@ package io.mortise.spi.connector;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +41,42 @@ public interface ProcessorConnector extends SinkConnector {
      * any publisher. Called only with valid settings.
      */
     List<String> outputs(Settings settings);
+
+    /**
+     * Returns the names of the compacted topics that tasks read with {@link Output#lookup}. The
+     * user who defines the connector must be allowed to read them. The broker keeps the latest
+     * committed value of each key on its heap, and starts a task only after it has loaded them.
+     * Filters, formats and transforms do not apply. Called only with valid settings.
+     */
+    default List<String> tables(Settings settings) {
+        return List.of();
+    }
+
+    /**
+     * Returns the key under which {@link Output#lookup} finds a record of a table. Must accept any
+     * bytes, depend only on them, and be thread-safe.
+     *
+     * <p>The default decodes UTF-8, and maps each byte of a malformed sequence to the unpaired
+     * surrogate U+DC00 plus its value, so that different keys stay different.
+     */
+    default String tableKey(byte[] recordKey) {
+        ByteBuffer bytes = ByteBuffer.wrap(recordKey);
+        CharBuffer text = CharBuffer.allocate(recordKey.length);
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        while (decoder.decode(bytes, text, true).isError()) {
+            text.put((char) (Character.MIN_LOW_SURROGATE + Byte.toUnsignedInt(bytes.get())));
+        }
+        return text.flip().toString();
+    }
+
+    /**
+     * Returns the limit on the state: its keys and values in UTF-8, and {@link
+     * Output#STATE_ENTRY_BYTES} for each entry. The connector fails if a commit would exceed it, or
+     * if the broker's heap has no room for the state. Called only with valid settings.
+     */
+    default long maxStateBytes(Settings settings) {
+        return Output.MAX_STATE_BYTES;
+    }
 
     /**
      * Describes the settings on which the meaning of the state depends, such as the grouping and

@@ -31,6 +31,7 @@ public final class ProcessorHarness extends TaskHarness {
     private final List<SourceRecord> committed = new ArrayList<>();
     private final List<RejectedRecord> rejected = new ArrayList<>();
     private final Map<String, Long> counters = new HashMap<>();
+    private final Map<String, Map<String, byte[]>> tables = new HashMap<>();
     private Map<String, String> state = Map.of();
     private @Nullable SinkTask task;
 
@@ -58,6 +59,39 @@ public final class ProcessorHarness extends TaskHarness {
                 key == null ? null : key.getBytes(UTF_8),
                 value,
                 List.of());
+    }
+
+    /**
+     * Adds or replaces a row of a table. Tables start empty, and survive restarts of the task.
+     *
+     * @param recordKey the key in the topic, which is passed to {@link ProcessorConnector#tableKey}
+     */
+    public void putRow(String table, byte[] recordKey, byte[] value) {
+        rows(table).put(connector.tableKey(recordKey), value.clone());
+    }
+
+    /** Adds or replaces a row whose record key and value are text. */
+    public void putRow(String table, String recordKey, String value) {
+        putRow(table, recordKey.getBytes(UTF_8), value.getBytes(UTF_8));
+    }
+
+    /** Deletes a row of a table, as a tombstone does. */
+    public void deleteRow(String table, byte[] recordKey) {
+        rows(table).remove(connector.tableKey(recordKey));
+    }
+
+    /** Deletes a row whose record key is text. */
+    public void deleteRow(String table, String recordKey) {
+        deleteRow(table, recordKey.getBytes(UTF_8));
+    }
+
+    private Map<String, byte[]> rows(String table) {
+        return tables.computeIfAbsent(
+                table,
+                _ -> {
+                    assertThat(connector.tables(settings())).as("tables()").contains(table);
+                    return new HashMap<>();
+                });
     }
 
     /** Discards what is not committed and starts a new task, as after a crash. */
@@ -111,7 +145,9 @@ public final class ProcessorHarness extends TaskHarness {
                         .mapToLong(it -> (it.getKey() + it.getValue()).getBytes(UTF_8).length)
                         .map(it -> it + Output.STATE_ENTRY_BYTES)
                         .sum();
-        assertThat(bytes).as("size of the state").isLessThanOrEqualTo(Output.MAX_STATE_BYTES);
+        assertThat(bytes)
+                .as("size of the state")
+                .isLessThanOrEqualTo(connector.maxStateBytes(settings()));
         state = Map.copyOf(output.nextState);
         output.increments.forEach(it -> counters.merge(it, 1L, Long::sum));
         output.increments.clear();
@@ -218,6 +254,11 @@ public final class ProcessorHarness extends TaskHarness {
         public void setState(String key, @Nullable String value) {
             assertThat(connector.stateSignature(settings())).as("stateSignature()").isNotEmpty();
             nextState.compute(key, (_, _) -> value);
+        }
+
+        @Override
+        public byte @Nullable [] lookup(String table, String key) {
+            return rows(table).get(key);
         }
 
         @Override

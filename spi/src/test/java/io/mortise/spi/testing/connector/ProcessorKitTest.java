@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing.connector;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,8 +19,10 @@ import io.mortise.spi.connector.TaskContext;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The guide's example passes the kit, and versions of it with typical defects fail. */
@@ -80,6 +83,16 @@ class ProcessorKitTest extends ProcessorConnectorTck {
             }
 
             @Override
+            public List<String> tables(Settings settings) {
+                return List.of("devices");
+            }
+
+            @Override
+            public long maxStateBytes(Settings settings) {
+                return 100;
+            }
+
+            @Override
             public String stateSignature(Settings settings) {
                 return "count 1";
             }
@@ -99,6 +112,43 @@ class ProcessorKitTest extends ProcessorConnectorTck {
     @Override
     protected byte[] unfit() {
         return new byte[0];
+    }
+
+    @Test
+    void harnessServesDeclaredTables() throws Exception {
+        try (var harness = new ProcessorHarness(connector(), "c", settings(), "in")) {
+            Output output = harness.output();
+            harness.putRow("devices", "a", "1");
+            assertThat(output.lookup("devices", "a"))
+                    .isSameAs(output.lookup("devices", "a"))
+                    .asString(UTF_8)
+                    .isEqualTo("1");
+            harness.deleteRow("devices", "a");
+            assertThat(output.lookup("devices", "a")).isNull();
+            assertThatThrownBy(() -> output.lookup("other", "a")).hasMessageContaining("tables()");
+        }
+    }
+
+    @Test
+    void harnessAppliesTheConnectorsStateLimit() throws Exception {
+        try (var harness = new ProcessorHarness(connector(), "c", settings(), "in")) {
+            harness.start();
+            harness.output().setState("k", "x".repeat(100));
+            assertThatThrownBy(() -> harness.commit(true))
+                    .hasMessageContaining("size of the state");
+        }
+    }
+
+    @Test
+    void defaultTableKeyIsLossless() {
+        ProcessorConnector connector = connector();
+        assertThat(connector.tableKey("Köln 🌡".getBytes(UTF_8))).isEqualTo("Köln 🌡");
+        Set<String> keys = new HashSet<>();
+        for (int i = 0; i < 1 << 16; i++) {
+            keys.add(connector.tableKey(new byte[] {(byte) (i >> 8), (byte) i}));
+            keys.add(connector.tableKey(new byte[] {(byte) 0xED, (byte) (i >> 8), (byte) i}));
+        }
+        assertThat(keys).hasSize(2 << 16);
     }
 
     @Test

@@ -38,7 +38,10 @@ public interface Output {
      */
     void increment(String counter);
 
-    /** Returns an immutable copy of the state as of the last commit. */
+    /**
+     * Returns an immutable copy of the state as of the last commit. A large state is decoded as it
+     * is read. A task should not keep the map, which holds on to memory that later commits free.
+     */
     Map<String, String> state();
 
     /**

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
@@ -144,7 +145,19 @@ public final class ConnectorCatalog {
      */
     public List<String> outputs(ConnectorDefinition definition) {
         ConnectorPlugin plugin = plugins.find(definition.plugin());
-        return plugin == null ? List.of() : checks.outputs(plugin, definition);
+        return plugin == null
+                ? List.of()
+                : checks.declaredTopics(plugin, definition, ProcessorConnector::outputs);
+    }
+
+    /**
+     * Returns the topics that a processor uses as tables. Empty in the cases of {@link #outputs}.
+     */
+    public List<String> tables(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin == null
+                ? List.of()
+                : checks.declaredTopics(plugin, definition, ProcessorConnector::tables);
     }
 
     /** Returns true if a definition selects a source; false if its plugin is not running. */

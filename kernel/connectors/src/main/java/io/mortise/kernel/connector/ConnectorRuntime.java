@@ -79,7 +79,9 @@ public final class ConnectorRuntime implements AutoCloseable {
         this.metadata = metadata;
         this.services = services;
         this.identity = new BrokerIdentity(services.positions(), this::all);
-        this.checks = new DefinitionCheck(new ConnectorSettings(secrets), services.formats());
+        this.checks =
+                new DefinitionCheck(
+                        new ConnectorSettings(secrets), services.formats(), services.topics());
         this.plugins = new ConnectorPlugins(absence);
         this.loops = new LoopCheck(plugins, checks, services.topics());
         this.running = new RunningConnectors(services.scheduler(), this::tasks);

@@ -25,6 +25,7 @@ public record ConnectorServices(
         Transactions transactions,
         BrokerMetrics metrics,
         int restoredEpoch,
+        ProcessorMemory memory,
         Formats formats) {
     /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
@@ -34,7 +35,8 @@ public record ConnectorServices(
             Positions positions,
             Transactions transactions,
             BrokerMetrics metrics,
-            int restoredEpoch) {
+            int restoredEpoch,
+            ProcessorMemory memory) {
         this(
                 topics,
                 order,
@@ -43,6 +45,7 @@ public record ConnectorServices(
                 transactions,
                 metrics,
                 restoredEpoch,
+                memory,
                 new Formats());
     }
 

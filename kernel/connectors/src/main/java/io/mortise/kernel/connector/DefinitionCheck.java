@@ -11,6 +11,8 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
@@ -22,17 +24,26 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Validates connector definitions. Thread-safe; methods block. */
 final class DefinitionCheck {
+    private static final String ILLEGAL_NAME =
+            "is not a valid topic name, which has 1 to "
+                    + TopicNames.MAX_LENGTH
+                    + " characters of [a-zA-Z0-9._-]";
+
     private final ConnectorSettings settings;
     private final Formats formats;
+    private final Topics topics;
 
-    DefinitionCheck(ConnectorSettings settings, Formats formats) {
+    DefinitionCheck(ConnectorSettings settings, Formats formats, Topics topics) {
         this.settings = settings;
         this.formats = formats;
+        this.topics = topics;
     }
 
     /** A definition that passed validation. */
@@ -46,11 +57,40 @@ final class DefinitionCheck {
      */
     ValidDefinition requireNew(ConnectorPlugin plugin, ConnectorDefinition definition) {
         ValidDefinition sound = require(plugin, definition);
-        List<SettingFault> faults = conversionFaults(plugin, sound.connector(), sound.settings());
+        List<SettingFault> faults =
+                new ArrayList<>(conversionFaults(plugin, sound.connector(), sound.settings()));
+        faults.addAll(
+                PluginCall.call(
+                        plugin.context(),
+                        sound.settings().redaction(),
+                        () -> tableFaults(sound.connector(), definition, sound.settings())));
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
         }
         return sound;
+    }
+
+    /** Checks a processor's tables. A missing one is not an error: the tasks wait for it. */
+    private List<SettingFault> tableFaults(
+            Connector connector,
+            ConnectorDefinition definition,
+            ConnectorSettings.Checked checked) {
+        if (!(connector instanceof ProcessorConnector processor)) {
+            return List.of();
+        }
+        return processor.tables(checked.connector()).stream()
+                .map(name -> tableFault(name, definition))
+                .filter(Objects::nonNull)
+                .map(fault -> new SettingFault("", checked.redaction().apply(fault)))
+                .toList();
+    }
+
+    private @Nullable String tableFault(String name, ConnectorDefinition definition) {
+        if (!TopicNames.legal(name)) {
+            return "the table '" + name + "' " + ILLEGAL_NAME;
+        }
+        Topic topic = topics.find(definition.tenant(), name);
+        return topic == null ? null : LookupTable.fault(topic);
     }
 
     private List<SettingFault> conversionFaults(
@@ -99,7 +139,11 @@ final class DefinitionCheck {
                             settings.check(
                                     connector, SinkMigration.settingsFor(connector, definition));
                     List<SettingFault> faults = faults(connector, definition, checked);
-                    return faults.isEmpty() ? conversionFaults(plugin, connector, checked) : faults;
+                    if (faults.isEmpty()) {
+                        faults.addAll(conversionFaults(plugin, connector, checked));
+                        faults.addAll(tableFaults(connector, definition, checked));
+                    }
+                    return faults;
                 });
     }
 
@@ -142,9 +186,7 @@ final class DefinitionCheck {
     private static @Nullable String outputFault(
             String topic, ConnectorDefinition definition, Settings broker) {
         if (!TopicNames.legal(topic)) {
-            return "is not a valid topic name, which has 1 to "
-                    + TopicNames.MAX_LENGTH
-                    + " characters of [a-zA-Z0-9._-]";
+            return ILLEGAL_NAME;
         }
         if (topic.equals(DeadLetterWriter.topic(definition))) {
             return "is also the dead-letter topic";
@@ -155,8 +197,14 @@ final class DefinitionCheck {
                 : null;
     }
 
-    /** Returns the outputs of a processor with valid settings, and otherwise an empty list. */
-    List<String> outputs(ConnectorPlugin plugin, ConnectorDefinition definition) {
+    /**
+     * Returns the outputs or tables of a processor with valid settings, and otherwise an empty
+     * list.
+     */
+    List<String> declaredTopics(
+            ConnectorPlugin plugin,
+            ConnectorDefinition definition,
+            BiFunction<ProcessorConnector, Settings, List<String>> declaration) {
         return PluginCall.call(
                 plugin.context(),
                 Redaction.NONE,
@@ -167,7 +215,7 @@ final class DefinitionCheck {
                     }
                     var checked = settings.check(processor, definition.settings());
                     return checked.faults().isEmpty()
-                            ? processor.outputs(checked.connector())
+                            ? declaration.apply(processor, checked.connector())
                             : List.of();
                 });
     }

@@ -146,7 +146,8 @@ final class IdleSinkPositions {
         state.forEach(key -> changes.put(key, null));
         return group.services()
                 .positions()
-                .write(definition.tenant(), definition.name(), epoch, changes);
+                .write(definition.tenant(), definition.name(), epoch, changes)
+                .thenCompose(_ -> group.chunks(epoch).retain(0, 0));
     }
 
     private Partition partition(String name, List<String> carried) {

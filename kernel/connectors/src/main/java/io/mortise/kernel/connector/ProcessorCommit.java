@@ -52,7 +52,11 @@ final class ProcessorCommit implements AutoCloseable {
     private final List<Partition> places = new ArrayList<>();
 
     ProcessorCommit(
-            TaskGroup group, ProcessorConnector connector, long epoch, SinkProgress progress) {
+            TaskGroup group,
+            ProcessorConnector connector,
+            ProcessorTables tables,
+            long epoch,
+            SinkProgress progress) {
         this.group = group;
         this.definition = group.definition();
         this.epoch = epoch;
@@ -64,12 +68,11 @@ final class ProcessorCommit implements AutoCloseable {
                 group.services()
                         .transactions()
                         .producer(definition.tenant(), definition.name(), epoch);
-        this.state = new ProcessorState(definition.name(), group.stateSignature());
+        this.state = new ProcessorState(group, connector);
         this.progress = progress;
         this.counts = progress.counts();
-        List<String> counters = List.copyOf(connector.counters(group.settings().connector()));
-        counters.forEach(counts::register);
-        this.output = new ProcessorOutput(outputs, counters, state, this::place);
+        connector.counters(group.settings().connector()).forEach(counts::register);
+        this.output = new ProcessorOutput(group, connector, state, tables, this::place);
     }
 
     ProcessorOutput output() {
@@ -91,7 +94,7 @@ final class ProcessorCommit implements AutoCloseable {
         output.takePreferred();
         output.takeIncrements();
         places.clear();
-        state.load(group.kept(epoch), group::acceptsState);
+        state.load(epoch);
         requireOutputs();
     }
 
@@ -141,6 +144,7 @@ final class ProcessorCommit implements AutoCloseable {
                             .write(definition.tenant(), definition.name(), epoch, changes));
         }
         output.takeIncrements().forEach(counts::add);
+        state.afterCommit();
     }
 
     /** Reports the first record that is older than the retention of its topic. */
@@ -182,6 +186,7 @@ final class ProcessorCommit implements AutoCloseable {
 
     @Override
     public void close() {
+        output.close();
         producer.close();
     }
 }

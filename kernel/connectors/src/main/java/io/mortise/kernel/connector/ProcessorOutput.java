@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.ProcessorMemory.Reservation;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Output;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 
@@ -20,14 +22,22 @@ import java.util.function.Consumer;
 /**
  * The runtime's {@link Output}, which holds a task's effects until they are taken. Not thread-safe.
  */
-final class ProcessorOutput implements Output {
-    /** No further record is accepted once this much waits for a commit. */
+final class ProcessorOutput implements Output, AutoCloseable {
+    /** No further record is accepted once this much waits for a commit, unless there is state. */
     private static final long MAX_PENDING_BYTES = 64 << 20;
+
+    /** Further output for each byte of state, because a task may emit all its entries at once. */
+    private static final int PENDING_BYTES_PER_STATE_BYTE = 4;
 
     private final List<String> topics;
     private final List<String> counters;
     private final Map<String, Long> increments = new HashMap<>();
     private final ProcessorState state;
+    private final ProcessorTables tables;
+
+    /** The heap of the records beyond {@link #MAX_PENDING_BYTES}. */
+    private final Reservation memory;
+
     private final Consumer<SourceRecord> admission;
     private List<SourceRecord> emitted = new ArrayList<>();
     private long pendingBytes;
@@ -46,17 +56,21 @@ final class ProcessorOutput implements Output {
     /**
      * Creates an output.
      *
-     * @param topics the topics that the task may emit to
-     * @param counters the counters that the task may increment
      * @param admission receives each emitted record, and throws to refuse it
      */
     ProcessorOutput(
-            List<String> topics,
-            List<String> counters,
+            TaskGroup group,
+            ProcessorConnector connector,
             ProcessorState state,
+            ProcessorTables tables,
             Consumer<SourceRecord> admission) {
-        this.topics = topics;
-        this.counters = counters;
+        this.topics = List.copyOf(connector.outputs(group.settings().connector()));
+        this.counters = List.copyOf(connector.counters(group.settings().connector()));
+        this.memory =
+                group.services()
+                        .memory()
+                        .reserve("the output of one batch", "Lower batch.max.records");
+        this.tables = tables;
         this.state = state;
         this.admission = admission;
     }
@@ -70,13 +84,15 @@ final class ProcessorOutput implements Output {
         if (record.position() != null) {
             throw new IllegalStateException("an emitted record must not have a position");
         }
-        if (pendingBytes >= MAX_PENDING_BYTES) {
+        long maxBytes = MAX_PENDING_BYTES + PENDING_BYTES_PER_STATE_BYTE * state.bytes();
+        if (pendingBytes >= maxBytes) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "the output of one batch exceeds "
-                            + MAX_PENDING_BYTES
+                            + maxBytes
                             + " bytes: lower batch.max.records");
         }
+        memory.resize(Math.max(0, pendingBytes - MAX_PENDING_BYTES));
         admission.accept(record);
         emitted.add(record);
         pendingBytes += SinkBatch.sizeOf(record.key(), record.value(), record.headers());
@@ -99,6 +115,11 @@ final class ProcessorOutput implements Output {
     @Override
     public void setState(String key, @Nullable String value) {
         state.set(key, value);
+    }
+
+    @Override
+    public byte @Nullable [] lookup(String table, String key) {
+        return tables.lookup(table, key);
     }
 
     @Override
@@ -154,6 +175,14 @@ final class ProcessorOutput implements Output {
         List<SourceRecord> taken = emitted;
         emitted = new ArrayList<>();
         pendingBytes = 0;
+        memory.release();
         return taken;
+    }
+
+    /** Discards the emitted records and the state. */
+    @Override
+    public void close() {
+        take();
+        state.close();
     }
 }

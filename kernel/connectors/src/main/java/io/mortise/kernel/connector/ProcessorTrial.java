@@ -27,16 +27,15 @@ final class ProcessorTrial {
     private int shownRecords;
     private long shownCharacters;
 
-    ProcessorTrial(TaskGroup group, ProcessorConnector connector, HostedTaskContext context) {
+    ProcessorTrial(
+            TaskGroup group,
+            ProcessorConnector connector,
+            HostedTaskContext context,
+            ProcessorTables tables) {
         this.connector = connector;
         this.context = context;
-        this.state = new ProcessorState(context.connector(), group.stateSignature());
-        this.output =
-                new ProcessorOutput(
-                        connector.outputs(context.settings()),
-                        connector.counters(context.settings()),
-                        state,
-                        _ -> {});
+        this.state = new ProcessorState(group, connector);
+        this.output = new ProcessorOutput(group, connector, state, tables, _ -> {});
         context.output(output);
     }
 
@@ -46,7 +45,8 @@ final class ProcessorTrial {
         if (records.isEmpty()) {
             return previews;
         }
-        try (SinkTask task = connector.task(context)) {
+        try (output;
+                SinkTask task = connector.task(context)) {
             try {
                 task.start(
                         records.stream()

@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.position.Positions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
@@ -101,16 +102,13 @@ final class SinkPositions {
 
     private Map<SinkPartition, Position> kept() {
         Map<SinkPartition, Position> positions = new HashMap<>();
-        group.services()
-                .positions()
-                .read(definition.tenant(), definition.name())
-                .forEach(
-                        (key, text) -> {
-                            if (!ProcessorState.owns(key)) {
-                                read(key, text.split(" ", -1), positions);
-                            }
-                        });
+        withoutState(group.services().positions(), definition.tenant(), definition.name())
+                .forEach((key, text) -> read(key, text.split(" ", -1), positions));
         return positions;
+    }
+
+    private static Map<String, String> withoutState(Positions store, TenantId tenant, String name) {
+        return store.read(tenant, name, key -> !ProcessorState.owns(key));
     }
 
     /**
@@ -301,7 +299,8 @@ final class SinkPositions {
     Map<Partition, Long> lastKnown(List<Partition> partitions, boolean keptHere) {
         Positions store = group.services().positions();
         Map<String, String> texts =
-                store.read(definition.tenant(), keptHere ? definition.name() : exportNotes());
+                withoutState(
+                        store, definition.tenant(), keptHere ? definition.name() : exportNotes());
         Map<String, String> connected = store.read(definition.tenant(), topicNotes());
         Map<Partition, Long> offsets = new LinkedHashMap<>();
         for (Partition partition : partitions) {
@@ -322,7 +321,7 @@ final class SinkPositions {
      * Needs no plugin.
      */
     static long lastKnownLag(Positions store, ConnectorDefinition sink, Topic topic) {
-        Map<String, String> texts = new HashMap<>(store.read(sink.tenant(), sink.name()));
+        Map<String, String> texts = new HashMap<>(withoutState(store, sink.tenant(), sink.name()));
         texts.putAll(store.read(sink.tenant(), sink.name() + EXPORT_NOTES));
         long lag = 0;
         for (int i = 0; i < topic.partitionCount(); i++) {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The progress and pending replay request of a sink task, shared with other threads. Thread-safe.
@@ -25,6 +26,7 @@ final class SinkProgress {
     private volatile String delay = "";
     private volatile String orderWarning = "";
     private volatile String retentionWarning = "";
+    private volatile String tableWarning = "";
 
     SinkProgress(TaskCounts counts, RejectedRecords rejected, SinkBacklog backlog) {
         this.backlog = backlog;
@@ -100,11 +102,19 @@ final class SinkProgress {
         return !retentionWarning.isEmpty();
     }
 
+    /**
+     * Reports that rows of a table are incomplete. The warning stays until the task is replaced.
+     */
+    void tableWarning(String warning) {
+        tableWarning = warning;
+    }
+
     /** Returns what the status shows if there is no error. May be empty. */
     String notice() {
-        String waiting = delay;
-        String warning = hasRetentionWarning() ? retentionWarning : orderWarning;
-        return waiting.isEmpty() ? warning : waiting;
+        return Stream.of(delay, retentionWarning, tableWarning, orderWarning)
+                .filter(it -> !it.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns the requested dead-letter replay, or null if there is none. */

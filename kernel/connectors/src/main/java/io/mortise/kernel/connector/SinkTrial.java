@@ -76,7 +76,7 @@ public final class SinkTrial {
         SinkRecord record = sample.stored(group.sinkTopics(), group.plugin().clock().wallMillis());
         SinkRecord selected = selection.select(record, sample::reserved);
         if (selected != null) {
-            return PluginCall.call(group, () -> preview(List.of(selected)));
+            return run(List.of(selected));
         }
         String reason =
                 selection.matches(record)
@@ -95,10 +95,17 @@ public final class SinkTrial {
         if (latest.records().isEmpty()) {
             notes.add("No stored record was found for this connector. Try a sample.");
         }
-        return PluginCall.call(group, () -> preview(latest.records()));
+        return run(latest.records());
     }
 
-    private Result preview(List<SinkRecord> records) throws Exception {
+    private Result run(List<SinkRecord> records) {
+        try (var tables = PluginCall.call(group, () -> new ProcessorTables(group, notes::add))) {
+            tables.loadForTrial();
+            return PluginCall.call(group, () -> preview(records, tables));
+        }
+    }
+
+    private Result preview(List<SinkRecord> records, ProcessorTables tables) throws Exception {
         Conversion conversion = group.conversion();
         List<SinkRecord> converted = new ArrayList<>();
         Map<Integer, RecordPreview> withheld = new HashMap<>();
@@ -114,7 +121,7 @@ public final class SinkTrial {
                 withheld.put(i, RecordPreview.rejected(String.valueOf(e.getMessage())));
             }
         }
-        Iterator<List<RecordPreview>> next = previews(converted).iterator();
+        Iterator<List<RecordPreview>> next = previews(converted, tables).iterator();
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {
             RecordPreview preview = withheld.get(i);
@@ -126,13 +133,14 @@ public final class SinkTrial {
     }
 
     /** Returns the previews of each record. Only a processor has several for one record. */
-    private List<List<RecordPreview>> previews(List<SinkRecord> records) throws Exception {
+    private List<List<RecordPreview>> previews(List<SinkRecord> records, ProcessorTables tables)
+            throws Exception {
         List<RecordPreview> own = sink.preview(context, records);
         if (own != null) {
             return own.stream().map(List::of).toList();
         }
         if (sink instanceof ProcessorConnector processor) {
-            return new ProcessorTrial(group, processor, context).run(records);
+            return new ProcessorTrial(group, processor, context, tables).run(records);
         }
         notes.add(
                 "This sink has no preview of its own. These are the values that it would"

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ final class SinkWork implements TaskThread.Work {
     /** Replaces {@link #keeper} for a processor, and is null for other sinks. */
     private final @Nullable ProcessorCommit processor;
 
+    private final ProcessorTables tables;
     private final @Nullable PositionWriter keeper;
     private final SinkBacklog backlog;
     private final ExportNotes notes;
@@ -126,9 +128,10 @@ final class SinkWork implements TaskThread.Work {
                 new SinkAssignment(
                         group.sinkTopics(), context.index(), context.count(), rowsFromValues);
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
+        this.tables = new ProcessorTables(group, this::warnOfTable);
         this.processor =
                 connector instanceof ProcessorConnector emitting
-                        ? new ProcessorCommit(group, emitting, context.epoch(), progress)
+                        ? new ProcessorCommit(group, emitting, tables, context.epoch(), progress)
                         : null;
         if (processor != null) {
             context.output(processor.output());
@@ -164,8 +167,10 @@ final class SinkWork implements TaskThread.Work {
         }
         thread.lacks(found.lacking());
         trackBacklog(found.partitions());
-        try {
-            carry(found.partitions());
+        try (tables) {
+            if (tables.catchUp(thread, progress)) {
+                carry(found.partitions());
+            }
         } catch (RetriableException e) {
             throw e;
         } catch (FormatUnavailableException e) {
@@ -179,6 +184,12 @@ final class SinkWork implements TaskThread.Work {
             finishPositions();
             noteProgress(true);
         }
+    }
+
+    private void warnOfTable(String warning) {
+        String shown = group.settings().redaction().apply(warning);
+        LOG.warn("Connector {}: {}", definition.name(), shown);
+        progress.tableWarning(shown);
     }
 
     /** Makes lag and losses visible before the task connects, which may take any time. */
@@ -238,7 +249,13 @@ final class SinkWork implements TaskThread.Work {
                     && progress.replay() == replay
                     && isAll(partitions)
                     && (divergence == null || storedEpochs == group.storesLeaderEpochs())) {
-                boolean moved = step(replay != null, orderCheck);
+                SinkBatch batch = gather();
+                long gatheredNanos = context.plugin().clock().nanoTime();
+                if (!tables.catchUp(thread, progress)) {
+                    return; // Finishing would commit the positions after the unprocessed batch.
+                }
+                thread.running();
+                boolean moved = step(batch, following(gatheredNanos), replay != null, orderCheck);
                 noteProgress(false);
                 if (replay != null && replay.over(dead)) {
                     progress.replayed(replay);
@@ -412,12 +429,24 @@ final class SinkWork implements TaskThread.Work {
         return share.look().partitions().equals(partitions);
     }
 
-    /** Writes and flushes up to one batch. Returns false if there was no progress. */
-    private boolean step(boolean replaying, RowOrderCheck orderCheck) throws Exception {
-        SinkBatch batch =
-                readers.gather(
-                        task.maxBatchBytes(),
-                        processor == null ? List.of() : processor.output().takePreferred());
+    private SinkBatch gather() throws RetriableException, IOException {
+        return readers.gather(
+                task.maxBatchBytes(),
+                processor == null ? List.of() : processor.output().takePreferred());
+    }
+
+    /** Returns what follows a batch. A long wait for a table must not look like silent inputs. */
+    private Input following(long gatheredNanos) {
+        long waitedNanos = context.plugin().clock().nanoTime() - gatheredNanos;
+        return readers.caughtUp() && waitedNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_FLUSH_MILLIS)
+                ? Input.CAUGHT_UP
+                : Input.MORE;
+    }
+
+    /** Writes and flushes a batch, which may be empty. Returns false if there was no progress. */
+    private boolean step(
+            SinkBatch batch, Input following, boolean replaying, RowOrderCheck orderCheck)
+            throws Exception {
         if (divergence != null) {
             divergence.requireSameEpochs();
         }
@@ -431,8 +460,7 @@ final class SinkWork implements TaskThread.Work {
             }
         }
         readers.lag().afterPut();
-        Map<SinkPartition, Long> safe =
-                flush(task::flush, readers.caughtUp() ? Input.CAUGHT_UP : Input.MORE, null);
+        Map<SinkPartition, Long> safe = flush(task::flush, following, null);
         if (safe == null) {
             accounting.stored(inDoubt);
         } else {

@@ -7,6 +7,7 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metrics.MeteredScope;
+import io.mortise.kernel.position.ChunkStore;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
@@ -216,6 +217,11 @@ final class TaskGroup implements AutoCloseable {
     Map<String, String> kept(long itsEpoch) throws InterruptedException {
         return await(
                 services.positions().readSettled(definition.tenant(), definition.name(), itsEpoch));
+    }
+
+    /** Opens the chunks of a processor's large state. */
+    ChunkStore chunks(long itsEpoch) {
+        return services.positions().chunks(definition.tenant(), definition.name(), itsEpoch);
     }
 
     /**

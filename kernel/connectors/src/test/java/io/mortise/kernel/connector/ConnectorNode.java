@@ -5,11 +5,13 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
+import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
@@ -36,6 +38,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.plugin.Metrics;
@@ -65,6 +68,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -74,6 +78,9 @@ import java.util.random.RandomGenerator;
 final class ConnectorNode implements AutoCloseable {
     static final String PLUGIN = "test";
 
+    /** What processors get of a heap of 1 GB. */
+    private static final long PROCESSOR_BYTES = 409L << 20;
+
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final VolatileFileLayer files;
@@ -81,12 +88,19 @@ final class ConnectorNode implements AutoCloseable {
     final Metadata metadata;
     private final TopicLogs logs;
     private final Postings postings;
+    private final ConnectorServices connectorServices;
+    private final SecretReferences secrets =
+            new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null);
     private final ShiftedClock clock = new ShiftedClock();
     final BrokerMetrics brokerMetrics = new BrokerMetrics();
     final BrokerTopics topics;
     final ConnectorRuntime runtime;
     final Positions positions;
     final Transactions transactions;
+    final ProcessorMemory memory;
+
+    /** Counts against {@link #memory} as stored positions do. */
+    private volatile long withheldBytes;
 
     /** Partitions begin to serve only when this is complete. */
     volatile CompletableFuture<Void> mayServe = CompletableFuture.completedFuture(null);
@@ -162,19 +176,20 @@ final class ConnectorNode implements AutoCloseable {
         positions = new Positions(services, new StateCounters(metrics));
         done(positions.start());
         transactions = new Transactions(positions, metadata::allocateProducerIds, TIMEOUT_NANOS);
-        runtime =
-                new ConnectorRuntime(
-                        metadata,
-                        new ConnectorServices(
-                                topics,
-                                services.order(),
-                                scheduler,
-                                positions,
-                                transactions,
-                                brokerMetrics,
-                                restoredEpoch),
-                        new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null),
-                        id -> null);
+        memory =
+                new ProcessorMemory(
+                        PROCESSOR_BYTES, () -> positions.heapBytes() + withheldBytes, _ -> null);
+        connectorServices =
+                new ConnectorServices(
+                        topics,
+                        services.order(),
+                        scheduler,
+                        positions,
+                        transactions,
+                        brokerMetrics,
+                        restoredEpoch,
+                        memory);
+        runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
     }
 
     private LeadershipListener heldBack(LeadershipListener leadership) {
@@ -218,6 +233,30 @@ final class ConnectorNode implements AutoCloseable {
     Registration install(ConnectorProvider provider) {
         return runtime.register(
                 PLUGIN, provider, new Plugin(clock, scheduler, new Random(2), new TestMetrics()));
+    }
+
+    /** Creates the task group of a stored connector, as a cluster at a feature level would. */
+    TaskGroup group(String name, Connector connector, Supplier<FeatureLevel> level) {
+        ConnectorDefinition definition = metadata.image().connectors().find(name);
+        return new TaskGroup(
+                definition,
+                connector,
+                new ConnectorSettings(secrets).check(connector, definition.settings()),
+                new Plugin(clock, scheduler, new Random(2), new TestMetrics()),
+                connectorServices,
+                new BrokerIdentity(positions, runtime::all),
+                level,
+                () -> {});
+    }
+
+    /** Leaves only this much memory to processors. */
+    void limitMemory(long bytes) {
+        withheldBytes = PROCESSOR_BYTES - bytes;
+    }
+
+    /** Returns the memory that tasks have reserved in addition to what is stored. */
+    long reservedBytes() {
+        return memory.usedBytes() - positions.heapBytes() - withheldBytes;
     }
 
     /** Time passes. */

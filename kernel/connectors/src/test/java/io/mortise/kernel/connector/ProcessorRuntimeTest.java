@@ -394,6 +394,7 @@ class ProcessorRuntimeTest {
         awaitPosition("in-0", 2);
 
         update("signature", "b");
+        node.runtime.restart("p"); // Otherwise the old task may still process the next record.
         node.append("in", 0, "5");
         awaitPosition("in-0", 3);
         update("batch.max.records", "7");

@@ -13,6 +13,7 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
 
@@ -30,6 +31,8 @@ final class SummingProcessor implements ConnectorProvider, ProcessorConnector {
 
     volatile Consumer<Output> onFlush = _ -> {};
     volatile Map<String, String> loaded = Map.of();
+    volatile List<String> tables = List.of();
+    volatile long maxStateBytes = Output.MAX_STATE_BYTES;
     final AtomicInteger processed = new AtomicInteger();
 
     interface Hook {
@@ -65,6 +68,21 @@ final class SummingProcessor implements ConnectorProvider, ProcessorConnector {
     @Override
     public List<String> outputs(Settings settings) {
         return List.of(settings.text("to"));
+    }
+
+    @Override
+    public List<String> tables(Settings settings) {
+        return tables;
+    }
+
+    @Override
+    public String tableKey(byte[] recordKey) {
+        return ProcessorConnector.super.tableKey(recordKey).strip();
+    }
+
+    @Override
+    public long maxStateBytes(Settings settings) {
+        return maxStateBytes;
     }
 
     @Override

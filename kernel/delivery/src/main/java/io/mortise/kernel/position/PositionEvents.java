@@ -24,6 +24,9 @@ import java.util.UUID;
  * big-endian fields; a string is preceded by its 32-bit length. Type values are never reused.
  */
 final class PositionEvents implements StateCodec<PositionState> {
+    /** The index of the tally of {@link PositionState#heapBytes}. */
+    static final int HEAP_TALLY = 0;
+
     private static final byte STATE = 1;
     private static final byte BEGUN = 2;
     private static final byte WRITTEN = 3;
@@ -83,6 +86,18 @@ final class PositionEvents implements StateCodec<PositionState> {
         return out;
     }
 
+    /** Encodes a new state that has only texts. */
+    static ByteBuf created(Map<String, String> texts) {
+        ByteBuf out = Unpooled.buffer();
+        writeState(out, new PositionState(), texts);
+        return out;
+    }
+
+    @Override
+    public void tally(PositionState state, int sign, long[] sums) {
+        sums[HEAP_TALLY] += sign * state.heapBytes();
+    }
+
     @Override
     public @Nullable PositionState apply(
             String key, @Nullable PositionState current, @Nullable ByteBuf event) {
@@ -97,16 +112,16 @@ final class PositionEvents implements StateCodec<PositionState> {
                 state.number = in.readLong();
                 state.slots = in.readInt();
                 state.epoch = in.readLong();
-                readTexts(in, state.texts);
+                readTexts(in, state);
                 readProducers(in, state.producers);
             }
             case BEGUN -> state.epoch = in.readLong();
-            case WRITTEN -> readTexts(in, state.texts);
+            case WRITTEN -> readTexts(in, state);
             case ENLISTED -> readPartitions(in, producer(state, in.readLong()).enlisted);
             case COMMITTED -> {
                 ProducerTransactions producer = producer(state, in.readLong());
                 readCommitted(in, producer);
-                readTexts(in, state.texts);
+                readTexts(in, state);
             }
             case OVER -> producer(state, in.readLong()).over = true;
             case ENDED -> state.producers.remove(in.readLong());
@@ -205,15 +220,11 @@ final class PositionEvents implements StateCodec<PositionState> {
         }
     }
 
-    private static void readTexts(ByteBuf in, Map<String, String> texts) {
+    private static void readTexts(ByteBuf in, PositionState state) {
         for (int i = in.readInt(); i > 0; i--) {
             String key = in.readString(in.readInt(), UTF_8);
             int length = in.readInt();
-            if (length == NO_TEXT) {
-                texts.remove(key);
-            } else {
-                texts.put(key, in.readString(length, UTF_8));
-            }
+            state.set(key, length == NO_TEXT ? null : in.readString(length, UTF_8));
         }
     }
 }

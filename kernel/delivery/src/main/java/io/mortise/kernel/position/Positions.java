@@ -18,6 +18,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A durable store of named positions. Each name maps string keys to string values, whose format the
@@ -130,6 +133,11 @@ public final class Positions {
      * @throws RefusedException if the positions are not loaded yet
      */
     public Map<String, String> read(TenantId tenant, String name) {
+        return read(tenant, name, _ -> true);
+    }
+
+    /** As {@link #read(TenantId, String)}, but copies only the positions whose keys match. */
+    public Map<String, String> read(TenantId tenant, String name, Predicate<String> keys) {
         String key = StateLog.key(tenant, name);
         if (services.topics().find(TenantId.DEFAULT, TOPIC) == null) {
             return Map.of();
@@ -139,7 +147,33 @@ public final class Positions {
                     Reason.NOT_READY,
                     "the positions of " + name + " have not been loaded yet; retry later");
         }
-        return log.with(key, state -> state == null ? Map.of() : Map.copyOf(state.texts));
+        return log.with(key, state -> state == null ? Map.of() : copy(state, keys));
+    }
+
+    /** Avoids {@link Map#copyOf}, whose linear probing is slow for many similar keys. */
+    private static Map<String, String> copy(PositionState state, Predicate<String> keys) {
+        Map<String, String> copy = new HashMap<>();
+        state.texts.forEach(
+                (key, text) -> {
+                    if (keys.test(key)) {
+                        copy.put(key, text);
+                    }
+                });
+        return Collections.unmodifiableMap(copy);
+    }
+
+    /**
+     * Opens the chunks of a name for its writer.
+     *
+     * @param epoch as for {@link #write}
+     */
+    public ChunkStore chunks(TenantId tenant, String name, long epoch) {
+        return new ChunkStore(this, log, StateLog.key(tenant, name), epoch);
+    }
+
+    /** Estimates the heap that all positions and chunks take. */
+    public long heapBytes() {
+        return log.tally(PositionEvents.HEAP_TALLY);
     }
 
     /**
@@ -156,7 +190,7 @@ public final class Positions {
                         name,
                         state -> {
                             check(state, name, epoch);
-                            texts.set(state == null ? Map.of() : Map.copyOf(state.texts));
+                            texts.set(state == null ? Map.of() : copy(state, _ -> true));
                             return PositionEvents.written(Map.of());
                         })
                 .thenApply(settled -> texts.get());
@@ -194,12 +228,23 @@ public final class Positions {
         }
     }
 
-    /** Deletes the positions of a name. Later writes of its current writer are refused. */
+    /**
+     * Deletes the positions and chunks of a name. Later writes of its current writer are refused.
+     */
     public CompletionStage<Void> delete(TenantId tenant, String name) {
         return services.topics().find(TenantId.DEFAULT, TOPIC) == null
                 ? CompletableFuture.completedFuture(null)
                 : change(tenant, name, Positions::forgotten)
-                        .thenRun(() -> endAll(StateLog.key(tenant, name)));
+                        .thenRun(() -> endAll(StateLog.key(tenant, name)))
+                        .thenCompose(_ -> deleteChunks(StateLog.key(tenant, name)));
+    }
+
+    private CompletionStage<Void> deleteChunks(String owner) {
+        return CompletableFuture.allOf(
+                ChunkStore.bucketsOf(owner).stream()
+                        .filter(bucket -> log.with(bucket, Objects::nonNull))
+                        .map(bucket -> change(bucket, _ -> null).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     /**

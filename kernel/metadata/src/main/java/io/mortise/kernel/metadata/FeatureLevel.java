@@ -51,7 +51,10 @@ public enum FeatureLevel {
     PACKS(10, 5),
 
     /** The metadata has journal groups, and stubs may name their packs. */
-    JOURNAL_GROUPS(11, 5);
+    JOURNAL_GROUPS(11, 5),
+
+    /** A processor's state above 8 MiB is stored in chunks beside its positions. */
+    CHUNKED_STATE(12, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

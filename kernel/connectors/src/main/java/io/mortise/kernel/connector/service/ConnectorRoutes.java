@@ -152,6 +152,9 @@ final class ConnectorRoutes {
                 rights.requireWholeTopic(connector.tenant(), topic);
             }
         }
+        for (String table : connectors.catalog().tables(connector)) {
+            rights.requireWholeTopic(connector.tenant(), table);
+        }
         for (String output : connectors.catalog().outputs(connector)) {
             rights.require(connector.tenant(), Operation.WRITE, ResourceType.TOPIC, output);
         }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
+import io.mortise.kernel.connector.ProcessorMemory;
 import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -54,7 +55,11 @@ public final class ConnectorService implements NodeService {
                         node.positions(),
                         node.transactions(),
                         environment.metrics(),
-                        RestoreMark.read(metadata.image()));
+                        RestoreMark.read(metadata.image()),
+                        new ProcessorMemory(
+                                ProcessorMemory.shareOf(core.memory().stateLimitBytes()),
+                                node.positions()::heapBytes,
+                                core.memory()::admit));
         var secrets =
                 new SecretReferences(
                         new ConfinedFiles(node.secretDirectories()),
@@ -73,6 +78,7 @@ public final class ConnectorService implements NodeService {
                 .accept(
                         new ConnectorReaders(
                                 connectors, new SinkLags(connectors, node.positions())));
+        node.readers().accept(new TableReaders(connectors));
         core.alarms().add(AlarmKind.SOURCE_INCOMPLETE, () -> connectors.sourceWarnings().stream());
         core.alarms()
                 .add(

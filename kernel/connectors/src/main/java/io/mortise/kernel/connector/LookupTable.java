@@ -1,0 +1,199 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector;
+
+import io.mortise.kernel.connector.ProcessorMemory.Reservation;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.RetriableException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Keeps the rows of one table up to date with its topic. Each partition is read in offset order, as
+ * compaction does. The partitions are merged by time, because a key has records in two of them
+ * after partitions were added. Used by one thread at a time; methods block.
+ */
+final class LookupTable {
+    /** The bytes that are read ahead, divided among the partitions. */
+    private static final int READ_AHEAD_BYTES = 1 << 20;
+
+    private static final int MIN_FETCH_BYTES = 16 << 10;
+
+    private final TaskGroup group;
+    private final String name;
+    private final Supplier<TableRows> emptyRows;
+    private final Reservation memory;
+    private final List<Cursor> cursors = new ArrayList<>();
+    private TableRows rows;
+    private long readAheadBytes;
+
+    /** The progress in one partition. */
+    private static final class Cursor {
+        private final SinkReader reader;
+        private final int leaderEpoch;
+        private final long startOffset;
+
+        /** The offset up to which the next batch must see the records. */
+        private long targetOffset;
+
+        private long bufferedBytes;
+
+        Cursor(SinkReader reader) {
+            this.reader = reader;
+            this.leaderEpoch = reader.partition().leaderEpoch();
+            this.startOffset = reader.position().offset();
+            this.targetOffset = reader.partition().highWatermark();
+        }
+
+        /** Returns false if records that were read may have been truncated or deleted. */
+        boolean isValidFor(@Nullable Partition current) {
+            Partition partition = reader.partition();
+            return partition.equals(current)
+                    && partition.leaderEpoch() == leaderEpoch
+                    && partition.logStartOffset() == startOffset;
+        }
+
+        boolean isBehind() {
+            return reader.afterHanded().offset() < targetOffset;
+        }
+    }
+
+    LookupTable(TaskGroup group, String name, Supplier<TableRows> emptyRows) {
+        this.group = group;
+        this.name = name;
+        this.emptyRows = emptyRows;
+        this.rows = emptyRows.get();
+        this.memory =
+                group.services()
+                        .memory()
+                        .reserve("table " + name, "Use a table with fewer or smaller rows");
+    }
+
+    /** Returns why a topic cannot be a table, or null if it can. */
+    static @Nullable String fault(Topic topic) {
+        if (topic.internal()) {
+            return "table " + topic.name() + " is internal to the broker";
+        }
+        String policy = topic.config("cleanup.policy");
+        return policy.contains("compact") && !policy.contains("delete")
+                ? null
+                : ("table %s has cleanup.policy=%s, so retention would delete rows. Run"
+                                + " 'mortise topic config %s --set cleanup.policy=compact'")
+                        .formatted(topic.name(), policy, topic.name());
+    }
+
+    byte @Nullable [] get(String key) {
+        return rows.get(key);
+    }
+
+    /** Makes {@link #read} aim for the records that are stored now. */
+    void markEnd() {
+        cursors.forEach(it -> it.targetOffset = it.reader.partition().highWatermark());
+    }
+
+    /**
+     * Finds the topic's current partitions, and discards the rows if those read so far have
+     * changed.
+     *
+     * @return why the table is unavailable, or an empty string
+     * @throws RefusedException if the topic cannot be a table
+     */
+    String open() {
+        Topic topic = group.services().topics().find(group.definition().tenant(), name);
+        if (topic == null) {
+            unload();
+            return "table "
+                    + name
+                    + " does not exist (yet): create the topic with cleanup.policy=compact";
+        }
+        String fault = fault(topic);
+        if (fault != null) {
+            throw new RefusedException(Reason.INVALID_CONFIG, fault);
+        }
+        int count = topic.partitionCount();
+        if (count < cursors.size()
+                || !IntStream.range(0, cursors.size())
+                        .allMatch(i -> cursors.get(i).isValidFor(topic.partition(i)))) {
+            unload();
+        }
+        int fetchBytes = Math.max(MIN_FETCH_BYTES, READ_AHEAD_BYTES / count);
+        for (int i = cursors.size(); i < count; i++) {
+            Partition partition = topic.partition(i);
+            if (partition == null) {
+                return "partition " + i + " of table " + name + " is not open (yet)";
+            }
+            var start = LogPosition.at(partition.logStartOffset());
+            cursors.add(
+                    new Cursor(
+                            new SinkReader(
+                                    partition,
+                                    true,
+                                    group.services().scheduler(),
+                                    start,
+                                    null,
+                                    null,
+                                    fetchBytes)));
+        }
+        return "";
+    }
+
+    /**
+     * Applies the committed records up to the marked end.
+     *
+     * @return a description of the open transaction that precedes that end, or an empty string
+     * @throws RefusedException if the rows do not fit into memory
+     */
+    String read(BooleanSupplier cancelled) throws RetriableException, IOException {
+        var merge =
+                new PriorityQueue<Cursor>(
+                        Comparator.comparingLong(it -> it.reader.peek().mergeKey()));
+        for (Cursor cursor : cursors) {
+            if (fill(cursor)) {
+                merge.add(cursor);
+            }
+        }
+        while (!merge.isEmpty() && !cancelled.getAsBoolean()) {
+            Cursor cursor = merge.remove();
+            rows.apply(cursor.reader.next().record());
+            if (fill(cursor)) {
+                merge.add(cursor);
+            }
+        }
+        return cursors.stream().anyMatch(Cursor::isBehind)
+                ? "waiting for an open transaction in table " + name
+                : "";
+    }
+
+    /** Returns true if the cursor has a decoded record. Also updates the reserved memory. */
+    private boolean fill(Cursor cursor) throws RetriableException, IOException {
+        SinkReader reader = cursor.reader;
+        while (reader.needsRead() && cursor.isBehind()) {
+            reader.read();
+        }
+        readAheadBytes += reader.waitingBytes() - cursor.bufferedBytes;
+        cursor.bufferedBytes = reader.waitingBytes();
+        memory.resize(rows.heapBytes() + readAheadBytes);
+        return reader.hasNext();
+    }
+
+    /** Discards the rows and releases their memory. */
+    void unload() {
+        cursors.clear();
+        rows = emptyRows.get();
+        readAheadBytes = 0;
+        memory.release();
+    }
+}

@@ -63,7 +63,7 @@ final class TenantStateTest {
                             "Positions",
                             "RecentMessages"),
                     "kept, as the manual says",
-                    Set.of("BanList", "DeclaredHosts"),
+                    Set.of("BanList", "DeclaredHosts", "DeletedTenants"),
                     "belongs to the broker or the cluster",
                     Set.of(
                             "BrokerLeases",

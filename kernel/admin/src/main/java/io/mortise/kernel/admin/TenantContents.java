@@ -4,6 +4,7 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.session.RetainedDirectory;
 import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.kernel.session.SessionFilter;
@@ -36,16 +37,19 @@ public final class TenantContents {
     /** The prefix of the exchanges that every tenant has (AMQP 0-9-1, section 3.1.10). */
     private static final String PREDECLARED = "amq.";
 
+    private final Tenants tenants;
     private final SessionDirectory sessions;
     private final QueueRegistry queues;
     private final RetainedDirectory retained;
     private final RunningProtocols protocols;
 
     public TenantContents(
+            Tenants tenants,
             SessionDirectory sessions,
             QueueRegistry queues,
             RetainedDirectory retained,
             RunningProtocols protocols) {
+        this.tenants = tenants;
         this.retained = retained;
         this.sessions = sessions;
         this.queues = queues;
@@ -87,10 +91,16 @@ public final class TenantContents {
         if (tenant.equals(TenantId.DEFAULT)) {
             throw AdminCall.invalid("the tenant 'default' cannot be deleted");
         }
+        tenants.markVirtualHostDeleted(tenant).toCompletableFuture().join();
         // Sessions go first, because their wills may be retained.
-        sessions.deleteMatching(tenant, new SessionFilter("", null, null, 0, true));
+        deleteSessions(tenant);
         protocols.with(ConsumerGroupChanges.class).values().forEach(it -> deleteGroups(it, tenant));
         removeRemainingState(tenant);
+    }
+
+    /** Deletes all sessions of a tenant, and disconnects their clients. Blocks. */
+    void deleteSessions(TenantId tenant) {
+        sessions.deleteMatching(tenant, new SessionFilter("", null, null, 0, true));
     }
 
     private static void deleteGroups(ConsumerGroupChanges owner, TenantId tenant) {

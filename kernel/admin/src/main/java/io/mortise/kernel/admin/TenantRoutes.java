@@ -253,20 +253,30 @@ public final class TenantRoutes {
             throw AdminCall.invalid("the tenant 'default' cannot be deleted");
         }
         requireEmpty(id, contents.count(metadata.image(), id));
-        if (tenants.isIsolated(id) && !declared().contains(id)) {
+        boolean virtualHost = declared().contains(id);
+        if (tenants.isIsolated(id) && !virtualHost) {
             // Removed first, so that the deletion can be repeated after a failure.
             tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
             contents.removeRemainingState(id);
         }
         // Checked again, so that a new user or rule cannot end up in a tenant that is not isolated.
         boolean deleted =
-                tenants.delete(id, image -> requireEmpty(id, TenantContents.inMetadata(image, id)))
+                tenants.delete(
+                                id,
+                                virtualHost,
+                                image -> requireEmpty(id, TenantContents.inMetadata(image, id)))
                         .toCompletableFuture()
                         .join();
         if (deleted) {
+            if (!virtualHost) {
+                // Logins are refused only from now on, so a client may have connected since the
+                // count.
+                contents.deleteSessions(id);
+                tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
+            }
             return null;
         }
-        throw declared().contains(id)
+        throw virtualHost
                 ? AdminCall.invalid(
                         "tenant '%s' is a virtual host; delete it with RabbitMQ's management API"
                                 .formatted(id))

@@ -293,7 +293,11 @@ final class ActiveServices {
                         topics, quotas, readiness::areSessionsReplayed, scheduler, checkNanos));
         var tenantContents =
                 new TenantContents(
-                        sessions.directory(), queues, sessions.retainedDirectory(), protocols);
+                        new Tenants(metadata),
+                        sessions.directory(),
+                        queues,
+                        sessions.retainedDirectory(),
+                        protocols);
         NodeBroker self =
                 new NodeBroker(
                         clusterId,

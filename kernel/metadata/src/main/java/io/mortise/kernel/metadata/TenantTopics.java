@@ -42,6 +42,11 @@ public final class TenantTopics {
         return similar == null ? null : similar.getFirst();
     }
 
+    /** Returns the ids of all topics, including internal ones. */
+    public List<TopicId> ids() {
+        return byName.values();
+    }
+
     /** Returns the number of automatically created topics. */
     public int autoCreated() {
         return autoCreated;

@@ -129,6 +129,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         this::isRemoved,
                         this::isLockedOut,
                         entry::sharesRulesWithNamesake,
+                        this::isInDeletedTenant,
                         this::unblockUser);
         this.proofs =
                 new Proofs(
@@ -597,6 +598,13 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private static boolean keepsAll(StoredUser is, StoredUser was) {
         return StoredCredential.parse(is.credential())
                 .keepsAllOf(StoredCredential.parse(was.credential()));
+    }
+
+    /** Returns true if a user is not stored, and its tenant has been deleted. */
+    private boolean isInDeletedTenant(Principal user) {
+        MetadataImage image = metadata.image();
+        return DeletedTenants.isDeleted(image, rules, user.tenant())
+                && image.users().find(new UserKey(user.tenant(), user.name())) == null;
     }
 
     /** Returns true if rules deny a user, whatever its groups, everything that clients can use. */

@@ -70,6 +70,7 @@ final class Logins {
     private final Predicate<Principal> removed;
     private final BiPredicate<Principal, String> lockedOut;
     private final Predicate<Principal> claimsName;
+    private final Predicate<Principal> inDeletedTenant;
     private final LoginListener welcome;
     private final boolean anonymous;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -86,6 +87,7 @@ final class Logins {
      * @param lockedOut returns true for a user who is denied everything at an address
      * @param claimsName returns true for a user whose login is recorded even without groups, so
      *     that its namesake cannot enter its tenant
+     * @param inDeletedTenant returns true for a user whose tenant has been deleted
      */
     Logins(
             Metadata metadata,
@@ -101,6 +103,7 @@ final class Logins {
             Predicate<Principal> removed,
             BiPredicate<Principal, String> lockedOut,
             Predicate<Principal> claimsName,
+            Predicate<Principal> inDeletedTenant,
             LoginListener welcome) {
         this.metadata = metadata;
         this.scheduler = scheduler;
@@ -113,6 +116,7 @@ final class Logins {
         this.removed = removed;
         this.lockedOut = lockedOut;
         this.claimsName = claimsName;
+        this.inDeletedTenant = inDeletedTenant;
         this.welcome = welcome;
         this.anonymous = anonymous;
         this.accepted = authentications(metrics, "accepted");
@@ -312,7 +316,7 @@ final class Logins {
          */
         void recognize() {
             Principal known = remembered.find(mac);
-            if (known == null || hasGroupsOfLogin(known)) {
+            if (known == null || hasGroupsOfLogin(known) || inDeletedTenant.test(known)) {
                 queue();
             } else {
                 recognized.add(1);
@@ -469,6 +473,14 @@ final class Logins {
                 return;
             }
             Principal user = admission.principal();
+            if (inDeletedTenant.test(user)) {
+                reject(
+                        new Refusal(
+                                Reason.NOT_AUTHORIZED,
+                                "tenant '%s' was deleted; create it again, or add a rule or a topic to it"
+                                        .formatted(user.tenant())));
+                return;
+            }
             // Other nodes unblock a deleted user when they see its membership, even an empty one.
             boolean returns = removed.test(user) && remembered.changes() == changes;
             String source = judge == null ? Membership.CERTIFICATE : judge.pluginId();
@@ -526,6 +538,7 @@ final class Logins {
                     executor,
                     () -> {
                         if (isUserUnchanged(principal)
+                                && !inDeletedTenant.test(principal)
                                 && !(hasMembership && isRevoked(principal))) {
                             tell(callback, verdict);
                         } else {

@@ -127,6 +127,10 @@ final class RuleBook {
                                         new Pages(compiled(rules, false), compiled(rules, true))));
     }
 
+    boolean hasRules(TenantId tenant) {
+        return pages.containsKey(tenant);
+    }
+
     private static Map<String, Page> compiled(List<AccessRule> rules, boolean ofGroups) {
         Map<String, List<AccessRule>> byName = new HashMap<>();
         for (AccessRule rule : rules) {

@@ -17,6 +17,7 @@ import io.mortise.spi.TenantId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -165,17 +166,36 @@ public final class Tenants {
     /**
      * Removes a definition, and completes with false if the tenant has none.
      *
+     * @param staysVirtualHost true if the tenant only loses its isolation, so that its external
+     *     users can still log in
      * @param check throws a {@link RefusedException} if the tenant cannot be deleted. It receives
      *     the image to which the deletion is applied
      */
-    public CompletionStage<Boolean> delete(TenantId id, Consumer<MetadataImage> check) {
+    public CompletionStage<Boolean> delete(
+            TenantId id, boolean staysVirtualHost, Consumer<MetadataImage> check) {
         return metadata.change(
                 image -> {
                     check.accept(image);
-                    return text(image, id) == null
-                            ? new Change<>(List.of(), false)
-                            : new Change<>(List.of(new DefinitionRemoved(OWNER, id.name())), true);
+                    if (text(image, id) == null) {
+                        return new Change<>(List.of(), false);
+                    }
+                    List<MetadataRecord> records = new ArrayList<>();
+                    records.add(new DefinitionRemoved(OWNER, id.name()));
+                    if (!staysVirtualHost) {
+                        records.addAll(
+                                DeletedTenants.mark(image, id, DeletedTenants.Kind.ISOLATED));
+                    }
+                    return new Change<>(records, true);
                 });
+    }
+
+    /** Records the deletion of a virtual host, so that its external users are refused. */
+    public CompletionStage<Boolean> markVirtualHostDeleted(TenantId id) {
+        return metadata.change(
+                image ->
+                        new Change<>(
+                                DeletedTenants.mark(image, id, DeletedTenants.Kind.VIRTUAL_HOST),
+                                true));
     }
 
     /**

@@ -43,7 +43,7 @@ class TenantDefinitionsTest extends SecurityFixture {
         assertThatThrownBy(() -> create("last", 0))
                 .hasMessageContaining("the maximum is 1000 tenants");
 
-        assertThat(done(security.tenants().delete(new TenantId("t0"), _ -> {}))).isTrue();
+        assertThat(done(security.tenants().delete(new TenantId("t0"), false, _ -> {}))).isTrue();
         assertThat(create("last", 0)).isTrue();
     }
 

@@ -73,7 +73,8 @@ public final class RetainedDirectory {
     }
 
     /**
-     * Returns the retained message of an address, even if it has expired, or null if there is none.
+     * Returns the retained message of an address, even if it has just expired, or null if there is
+     * none.
      *
      * @throws RefusedException if the message cannot be read now
      */

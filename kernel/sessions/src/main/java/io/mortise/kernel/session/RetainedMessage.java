@@ -3,6 +3,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateLog;
@@ -26,6 +27,7 @@ final class RetainedMessage {
     private static final int HEADER_BYTES = 41;
 
     private static final int CLEARED = -1;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
 
     // The message's location in its own topic. A failed log reuses offsets in a later epoch.
     private final PartitionKey partition;
@@ -34,6 +36,9 @@ final class RetainedMessage {
 
     private final long atMillis;
     private final int sizeBytes;
+
+    /** The time from {@link #atMillis} to the expiry, rounded up. Known once the copy is stored. */
+    private volatile int lifetimeSeconds = UNLIMITED;
 
     /** The tenant and address. Replaced by an equal string that is already in memory. */
     String key;
@@ -106,6 +111,30 @@ final class RetainedMessage {
 
     boolean cleared() {
         return sizeBytes == CLEARED;
+    }
+
+    /**
+     * Takes the expiry from the stored copy of this message. More than 68 years count as unlimited.
+     */
+    void readExpiry(ByteBuf copy) {
+        if (!cleared()) {
+            long expiry = SingleMessage.expiresAtMillis(copy.duplicate().skipBytes(HEADER_BYTES));
+            lifetimeSeconds = Math.clamp(Math.ceilDiv(expiry - atMillis, 1000), 0, UNLIMITED);
+        }
+    }
+
+    boolean expires() {
+        return lifetimeSeconds != UNLIMITED;
+    }
+
+    /** Returns the expiry time in epoch milliseconds of a message that {@link #expires}. */
+    long expiresAtMillis() {
+        return atMillis + lifetimeSeconds * 1000L;
+    }
+
+    /** Returns true if this is the result of {@link #clearing} for the other message. */
+    boolean isClearingOf(RetainedMessage other) {
+        return cleared() && isAt(other.partition, other.epoch, other.offset);
     }
 
     /** Returns a tombstone that clears this message but no later one. */

@@ -23,10 +23,13 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -39,12 +42,21 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 final class RetainedStore implements RetainedSink {
     private static final long TOMBSTONE_MILLIS = 60_000;
 
+    /** Leaves room in the log for publishers when many messages expire together. */
+    private static final int MAX_REMOVALS_PER_RUN = 20_000;
+
     private final StateLog<RetainedMessage> log;
     private final RetainedCache cache;
     private final SysTopics sys;
     private final SessionMetadata metadata;
     private final TenantState tenants;
     private final RetainedIndex index = new RetainedIndex();
+
+    /** The stored messages that have an expiry, earliest first. */
+    private final Set<RetainedMessage> expiring =
+            new ConcurrentSkipListSet<>(
+                    Comparator.comparingLong(RetainedMessage::expiresAtMillis)
+                            .thenComparing(it -> it.key));
 
     /**
      * The partitions that retained messages came from. Messages of one partition share one key
@@ -187,6 +199,53 @@ final class RetainedStore implements RetainedSink {
         store(turn, message.clearing(log.services().clock().wallMillis()), null, callback);
     }
 
+    /**
+     * Replaces expired messages by tombstones, which keep an older message that arrives late from
+     * becoming the retained one. A later call repeats a removal that was refused or lost.
+     */
+    void removeExpired() {
+        long now = log.services().clock().wallMillis();
+        var refusingShards = new BitSet();
+        int removed = 0;
+        for (RetainedMessage message : expiring) {
+            if (message.expiresAtMillis() > now || removed == MAX_REMOVALS_PER_RUN) {
+                return;
+            }
+            int shard = StateLog.shardIndex(message.key);
+            if (!refusingShards.get(shard) && removeIfCurrent(message, now)) {
+                removed++;
+            } else {
+                refusingShards.set(shard);
+            }
+        }
+    }
+
+    /**
+     * Checks and appends under the shard's lock. Messages of different partitions have no order, so
+     * a tombstone that waited in a writer could clear a newer message.
+     *
+     * @return false if the log has refused the tombstone
+     */
+    private boolean removeIfCurrent(RetainedMessage message, long nowMillis) {
+        ByteBuf tombstone = message.clearing(nowMillis).encode(null);
+        return log.with(
+                message.key,
+                current ->
+                        current == null
+                                || !current.sameAs(message)
+                                || log.change(message.key, _ -> tombstone, Runnable::run, _ -> {})
+                                        == null);
+    }
+
+    private void trackExpiry(@Nullable RetainedMessage before, @Nullable RetainedMessage now) {
+        if (before != null && before.expires()) {
+            expiring.remove(before);
+        }
+        if (now != null && now.expires()) {
+            expiring.add(now);
+        }
+    }
+
     /** Returns the number of addresses that have a retained message. */
     long count() {
         return log.tally(0);
@@ -300,10 +359,20 @@ final class RetainedStore implements RetainedSink {
         }
     }
 
-    /** Adds an entry to the index, unless its address has a newer one. */
-    private RetainedMessage index(RetainedMessage retained) {
+    /**
+     * Adds an entry to the index, unless its address has a newer one.
+     *
+     * @param replaced the stored entry that it replaces, or null
+     */
+    private RetainedMessage index(RetainedMessage retained, @Nullable RetainedMessage replaced) {
         lock.writeLock().lock();
         try {
+            if (replaced != null && retained.isClearingOf(replaced)) {
+                RetainedMessage known = index.get(retained.key);
+                if (known != null && !known.sameAs(replaced)) {
+                    return retained; // The index has a newer message, whose copy is not stored yet.
+                }
+            }
             return index.put(retained);
         } finally {
             lock.writeLock().unlock();
@@ -315,7 +384,7 @@ final class RetainedStore implements RetainedSink {
         lock.writeLock().lock();
         try {
             RetainedMessage known = index.get(key);
-            if (known != null && !cleared.olderThan(known)) {
+            if (known != null && (known.sameAs(cleared) || known.olderThan(cleared))) {
                 index.remove(key);
             }
         } finally {
@@ -327,13 +396,15 @@ final class RetainedStore implements RetainedSink {
         @Override
         public @Nullable RetainedMessage apply(
                 String key, @Nullable RetainedMessage current, @Nullable ByteBuf event) {
-            RetainedMessage next = event == null ? null : read(key, event);
-
-            RetainedMessage shown = next == null ? null : index(next);
-            if (next == null && current != null && current.cleared()) {
+            RetainedMessage shown = null;
+            if (event != null) {
+                shown = index(read(key, event), current);
+                shown.readExpiry(event);
+            } else if (current != null && current.cleared()) {
                 forget(key, current); // A message stays visible during a shard reload.
             }
             count(current, shown);
+            trackExpiry(current, shown);
             tenants.retainedChanged(key, current, shown);
             return shown;
         }

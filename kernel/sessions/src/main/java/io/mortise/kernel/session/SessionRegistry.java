@@ -60,6 +60,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private static final long SAVE_NANOS = 1_000_000_000L;
     private static final long COUNT_NANOS = 1_000_000_000L;
     private static final long TOMBSTONES_NANOS = 1_000_000_000L;
+    private static final long RETAINED_EXPIRY_NANOS = 1_000_000_000L;
 
     private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
 
@@ -237,6 +238,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         scheduler.repeat(this::sweep, SWEEP_NANOS),
                         scheduler.repeat(this::tidy, TIDY_NANOS),
                         scheduler.repeat(cleared::look, TOMBSTONES_NANOS),
+                        scheduler.repeat(retained::removeExpired, RETAINED_EXPIRY_NANOS),
                         scheduler.repeat(() -> saves.runRound(Integer.MAX_VALUE), SAVE_NANOS),
                         scheduler.repeat(tenantState::scanIfDue, COUNT_NANOS),
                         scheduler.repeat(log::flush, FLUSH_NANOS),

@@ -29,6 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class TenantState {
     // Estimates of the heap, without the text of keys and filters.
     private static final int RETAINED_BYTES = 170;
+    private static final int RETAINED_EXPIRY_BYTES = 36;
     private static final int PACKED_SESSION_BYTES = 50;
     private static final int SESSION_BYTES = 600;
     private static final int SUBSCRIPTION_BYTES = 300;
@@ -112,16 +113,23 @@ public final class TenantState {
     /** Counts a change of the entry for an address. A tombstone takes only heap. */
     void retainedChanged(
             String key, @Nullable RetainedMessage before, @Nullable RetainedMessage now) {
-        long entries = (now == null ? 0L : 1L) - (before == null ? 0L : 1L);
         var change =
                 new Usage(
                         count(now) - count(before),
                         bytes(now) - bytes(before),
-                        entries * (RETAINED_BYTES + key.length()));
+                        entryBytes(now) - entryBytes(before));
         if (!change.equals(Usage.NONE)) {
             retained.merge(tenantOf(key), change, Usage::plus);
             retainedHeapBytes.addAndGet(change.heapBytes);
         }
+    }
+
+    private static long entryBytes(@Nullable RetainedMessage entry) {
+        return entry == null
+                ? 0
+                : RETAINED_BYTES
+                        + entry.key.length()
+                        + (entry.expires() ? RETAINED_EXPIRY_BYTES : 0L);
     }
 
     private static long count(@Nullable RetainedMessage message) {

@@ -393,8 +393,7 @@ public final class RecordView implements StoredMessage {
      * Long#MAX_VALUE} if it never expires.
      */
     public long expiresAtMillis() {
-        long at = startMillis() + own.lifetimeMillis;
-        return own.lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
+        return own.expiresAtMillis(timestampMillis);
     }
 
     /** Returns the message's own time to live, or {@link Long#MAX_VALUE} if it never expires. */

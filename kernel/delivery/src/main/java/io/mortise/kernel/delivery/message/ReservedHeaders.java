@@ -60,6 +60,12 @@ final class ReservedHeaders {
                 && header.buffer().getByte(at + 1) == '.';
     }
 
+    /** Returns the expiry time of a record with this timestamp, or {@link Long#MAX_VALUE}. */
+    long expiresAtMillis(long timestampMillis) {
+        long at = Math.max(timestampMillis, dueMillis) + lifetimeMillis;
+        return lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
+    }
+
     /** Decodes the reserved headers among the cursor's remaining headers. */
     void load(HeaderCursor headers) {
         while (headers.next()) {

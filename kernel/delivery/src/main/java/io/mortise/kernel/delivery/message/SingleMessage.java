@@ -4,6 +4,8 @@
 package io.mortise.kernel.delivery.message;
 
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.HeaderCursor;
+import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.broker.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -39,6 +41,24 @@ public final class SingleMessage {
                 headers.count());
         builder.finish();
         return out;
+    }
+
+    /**
+     * Returns the expiry time of an encoded message in epoch milliseconds, or {@link
+     * Long#MAX_VALUE} if it never expires.
+     */
+    public static long expiresAtMillis(ByteBuf single) {
+        var record = new RecordCursor();
+        record.reset(single, single.readerIndex());
+        if (!record.next()) {
+            return Long.MAX_VALUE;
+        }
+        var headers = new HeaderCursor();
+        record.headers(headers);
+        var reserved = new ReservedHeaders();
+        reserved.clear();
+        reserved.load(headers);
+        return reserved.expiresAtMillis(record.timestampMillis());
     }
 
     /** Decodes the output of {@link #encode}. The payload is a copy that the caller owns. */

@@ -16,6 +16,10 @@ import com.rabbitmq.client.Connection;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.rocketmq.WireClient;
 
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -248,6 +253,43 @@ class WithdrawnRightsTest extends TenantFixture {
             assertThat(received.get(60, SECONDS)).isEqualTo("waiting");
         } finally {
             reader.abort();
+        }
+    }
+
+    /** The session outlasts the test, so its expiry cannot end the assignment. */
+    @Test
+    void aKafkaConsumerThatIsDeniedItsGroupLosesItsPartitions() throws Exception {
+        Account ann = new Account("ann@forge", "forge").create(broker, "operator");
+        command(0, "topic create jobs --partitions 1 --tenant forge");
+        Map<String, Object> settings = ann.kafka(broker, "PLAIN");
+        settings.put("group.id", "workers");
+        settings.put("group.protocol", "classic");
+        settings.put("enable.auto.commit", false);
+        settings.put("heartbeat.interval.ms", 100);
+        settings.put("session.timeout.ms", 300_000);
+        var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        try {
+            consumer.subscribe(List.of("jobs"));
+            Await.until(
+                    "the assignment",
+                    () -> !isPollDenied(consumer) && !consumer.assignment().isEmpty());
+
+            command(0, "acl add --deny --tenant forge --user ann@forge --resource group workers");
+
+            Await.until("the denial", () -> isPollDenied(consumer));
+            assertThat(consumer.assignment()).isEmpty();
+        } finally {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+
+    private static boolean isPollDenied(KafkaConsumer<?, ?> consumer) {
+        try {
+            consumer.poll(Duration.ofMillis(50));
+            return false;
+        } catch (GroupAuthorizationException e) {
+            return true;
         }
     }
 }

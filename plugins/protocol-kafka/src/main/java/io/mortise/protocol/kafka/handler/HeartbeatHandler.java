@@ -22,8 +22,13 @@ public final class HeartbeatHandler extends GroupHandler<HeartbeatRequestData> {
     void handle(Request<HeartbeatRequestData> request, Groups groups) {
         HeartbeatRequestData asked = request.message();
         if (!Access.group(request.connection().identity(), Operation.READ, asked.groupId())) {
-            request.respond(failed(request, Errors.GROUP_AUTHORIZATION_FAILED));
+            // Clients keep fetching after an authorization error. An unknown member gives up its
+            // partitions, and gets the authorization error when it tries to rejoin.
+            boolean wasMember = request.connection().notes().leaveGroup(asked.groupId());
+            Errors error = wasMember ? Errors.UNKNOWN_MEMBER_ID : Errors.GROUP_AUTHORIZATION_FAILED;
+            request.respond(failed(request, error));
         } else {
+            request.connection().notes().group(asked.groupId());
             respond(request, groups.heartbeat(client(request), asked));
         }
     }

@@ -45,6 +45,15 @@ public final class ClientInfo {
         group = id;
     }
 
+    /** Forgets the client's group if it is the given one, and returns true in that case. */
+    public boolean leaveGroup(String id) {
+        if (group.isEmpty() || !group.equals(id)) {
+            return false;
+        }
+        group = "";
+        return true;
+    }
+
     /** Records the targets of the client's latest fetch. */
     public void fetches(Fetched targets) {
         fetched = targets;

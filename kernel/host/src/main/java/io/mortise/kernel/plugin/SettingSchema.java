@@ -16,7 +16,8 @@ import java.util.Set;
  * @param faults the list to which validation errors are added
  */
 record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
-    private static final Set<String> FIELDS = Set.of("type", "default", "doc", "secret");
+    private static final Set<String> FIELDS =
+            Set.of("type", "default", "doc", "secret", "notBlank");
     private static final Set<String> TYPES = Set.of("string", "integer", "boolean");
 
     Setting setting() {
@@ -24,13 +25,16 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
         Object given = fields.get("default");
         String defaultValue = given == null ? null : given.toString();
         Object doc = fields.get("doc");
-        Object secret = fields.get("secret");
-        judge(type, defaultValue, secret);
+        judge(type, defaultValue);
         return new Setting(
-                type, defaultValue, doc == null ? "" : doc.toString(), Boolean.TRUE.equals(secret));
+                type,
+                defaultValue,
+                doc == null ? "" : doc.toString(),
+                flag("secret"),
+                flag("notBlank"));
     }
 
-    private void judge(String type, @Nullable String defaultValue, @Nullable Object secret) {
+    private void judge(String type, @Nullable String defaultValue) {
         for (Object field : fields.keySet()) {
             if (!FIELDS.contains(String.valueOf(field))) {
                 faults.add("gives the setting '" + key + "' the unknown field '" + field + "'");
@@ -45,11 +49,15 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
                     "gives the setting '%s' the default '%s', which is not a valid %s"
                             .formatted(key, defaultValue, type));
         }
-        if (secret != null && !(secret instanceof Boolean)) {
+    }
+
+    private boolean flag(String field) {
+        Object value = fields.get(field);
+        if (value != null && !(value instanceof Boolean)) {
             faults.add(
-                    "gives the setting '"
-                            + key
-                            + "' a value for 'secret' that is neither true nor false");
+                    "gives the setting '%s' a value for '%s' that is neither true nor false"
+                            .formatted(key, field));
         }
+        return Boolean.TRUE.equals(value);
     }
 }

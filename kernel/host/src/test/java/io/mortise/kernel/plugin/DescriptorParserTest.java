@@ -41,8 +41,12 @@ class DescriptorParserTest {
                                 Map.of("io.mortise.spi.protocol", "[0.1,0.2)"),
                                 List.of("io.mortise.spi.protocol.ProtocolProvider"),
                                 Map.of(
-                                        "size", new Setting("integer", "5", "How big.", false),
-                                        "key", new Setting("string", null, "A secret.", true)),
+                                        "size",
+                                                new Setting(
+                                                        "integer", "5", "How big.", false, false),
+                                        "key",
+                                                new Setting(
+                                                        "string", null, "A secret.", true, false)),
                                 "Apache-2.0",
                                 Upgrade.RESTART,
                                 false,

@@ -324,7 +324,7 @@ class JdbcAuthenticatorTest {
                         List.of("query", ALL_COLUMNS.replace("*", "(password_hash)")),
                         List.of("query", ALL_COLUMNS.replace("*", "*, org AS username")),
                         List.of("groupsColumn", "roles"),
-                        List.of("user", "nobody"))) {
+                        List.of("user", "unknown_account"))) {
             Authenticator users = open(change.toArray(String[]::new));
             assertThat(logIn(users, "ann", "secret")).as("%s", change).isEqualTo(OUTAGE);
             assertThat(logIn(users, "bob", "secret")).as("%s", change).isEqualTo(OUTAGE);

@@ -3,8 +3,8 @@
 package io.mortise.auth.jdbc;
 
 /**
- * The database has answered, but the answer admits nobody. The message never contains a password or
- * a hash.
+ * Thrown if the result of a query cannot be used to authenticate a user. The message never contains
+ * a password or a hash.
  */
 final class InvalidRowException extends Exception {
     private static final long serialVersionUID = 1L;

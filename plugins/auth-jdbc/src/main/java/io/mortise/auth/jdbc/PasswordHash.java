@@ -68,7 +68,7 @@ sealed interface PasswordHash {
         }
     }
 
-    /** Where the salt is joined to the password. */
+    /** The position of the salt relative to the password. */
     enum SaltPosition {
         PREFIX,
         SUFFIX,

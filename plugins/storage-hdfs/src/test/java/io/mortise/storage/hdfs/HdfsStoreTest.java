@@ -84,7 +84,12 @@ class HdfsStoreTest extends ObjectStoreTck {
                 "<configuration><property><name>dfs.replication</name><value>2</value></property></configuration>");
         try (ObjectStore store = open(settings);
                 ObjectStore stranger =
-                        open(Map.of("uri", cluster.getURI() + "/mortise", "user", "nobody"))) {
+                        open(
+                                Map.of(
+                                        "uri",
+                                        cluster.getURI() + "/mortise",
+                                        "user",
+                                        "unprivileged"))) {
             store.put("site/a", ByteBuffer.allocate(1));
             assertThat(
                             cluster.getFileSystem()

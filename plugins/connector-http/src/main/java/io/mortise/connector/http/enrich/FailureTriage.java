@@ -29,7 +29,10 @@ final class FailureTriage {
     /** The attempts, with the broker's pauses between them, before a record is suspected. */
     private static final int ATTEMPTS = 3;
 
-    /** How often another record must succeed just before the suspected one fails. */
+    /**
+     * The number of times that a suspected record must fail directly after another record has
+     * succeeded.
+     */
     private static final int COMPARISONS = 3;
 
     private static final Pattern KSERVE_URL =

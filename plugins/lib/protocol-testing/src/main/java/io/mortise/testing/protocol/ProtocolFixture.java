@@ -38,10 +38,10 @@ import java.util.stream.Stream;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ProtocolFixture {
-    /** How long a check waits for something that must not happen. */
+    /** The period during which a test verifies that an event does not occur. */
     static final Duration QUIET = Duration.ofSeconds(1);
 
-    /** How long a check waits for something that must happen. */
+    /** The timeout for an expected event. */
     static final Duration WAIT = Duration.ofMinutes(1);
 
     private final Deque<ProtocolClient> clients = new ArrayDeque<>();

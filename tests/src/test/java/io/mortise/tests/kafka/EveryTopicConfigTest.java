@@ -158,6 +158,7 @@ class EveryTopicConfigTest {
         walk.addShownBy("remote.log.copy.disable", "cluster/TieredTopicTest");
         walk.addShownBy("remote.log.delete.on.disable", "cluster/TieredTopicTest");
         walk.addShownBy("durability", "storage/DurabilityChangeTest");
+        walk.addShownBy("message.publisher.enable", "connector/PublisherIdentityTest");
         walk.addShownBy("write.path", "cluster/StoreTopicTest");
         walk.add(
                 "remote.storage.enable",

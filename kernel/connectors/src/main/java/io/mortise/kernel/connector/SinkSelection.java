@@ -8,6 +8,7 @@ import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.transform.MqttFields;
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.kernel.routing.AddressBuffer;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.FilterText;
@@ -28,13 +29,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Decides which stored records a sink receives, by their MQTT topic and retain flag. Not
- * thread-safe.
+ * Decides which stored records a sink receives, by their MQTT topic and retain flag, and which of
+ * the broker's headers it sees. Not thread-safe.
  */
 final class SinkSelection {
     private final TaskGroup group;
     private final List<String> filters;
     private final boolean describes;
+    private final boolean needsPublisher;
     private final RetainedClear retainedClear;
     private final AddressBuffer address = new AddressBuffer();
 
@@ -45,8 +47,9 @@ final class SinkSelection {
         this.group = group;
         this.filters = group.settings().broker().list(ConnectorSettings.TOPICS_FILTER);
         this.describes = MqttFields.isUsedBy(group.settings().broker());
-        this.retainedClear =
-                ((SinkConnector) group.connector()).retainedClear(group.settings().connector());
+        var sink = (SinkConnector) group.connector();
+        this.needsPublisher = sink.needsPublisher(group.settings().connector());
+        this.retainedClear = sink.retainedClear(group.settings().connector());
     }
 
     /** Returns a fault for each filter that is malformed or cannot match the listed topics. */
@@ -90,6 +93,9 @@ final class SinkSelection {
         byte[] value = record.value();
         SinkRecord selected =
                 describes ? copy(record, value, described(record, reserved.get())) : record;
+        if (needsPublisher) {
+            selected = copy(selected, value, withPublisher(selected.headers(), reserved.get()));
+        }
         boolean clears =
                 value != null && value.length == 0 && has(reserved.get(), HeaderNames.RETAINED);
         return clears ? selectClear(selected) : selected;
@@ -119,6 +125,18 @@ final class SinkSelection {
             return record.origin(); // A producer that chooses its key must not imitate an event.
         }
         return new String(address.bytes(), 0, address.length(), UTF_8);
+    }
+
+    /** Replaces a client's own headers that claim an identity by those that the broker stored. */
+    private static List<Header> withPublisher(List<Header> own, List<Header> reserved) {
+        List<Header> headers = new ArrayList<>(own);
+        headers.removeIf(header -> PublisherIdentity.isHeader(header.name()));
+        for (Header header : reserved) {
+            if (PublisherIdentity.isHeader(header.name())) {
+                headers.add(header);
+            }
+        }
+        return headers;
     }
 
     private List<Header> described(SinkRecord record, List<Header> reserved) {

@@ -5,6 +5,7 @@ package io.mortise.kernel.held;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.publish.RetainedSink;
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.HeldMessage;
@@ -79,7 +80,9 @@ final class DueRetained {
         List<Header> headers = new ArrayList<>();
         for (HeldMessage.Property header : held.headers()) {
             byte[] value = header.value();
-            if (value != null && !header.name().equals(HeaderNames.ORIGIN)) {
+            if (value != null
+                    && !header.name().equals(HeaderNames.ORIGIN)
+                    && !PublisherIdentity.isHeader(header.name())) {
                 headers.add(new Header(header.name(), value));
             }
         }

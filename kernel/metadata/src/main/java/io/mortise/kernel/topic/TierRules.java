@@ -59,18 +59,22 @@ final class TierRules {
 
     private void checkWritePath(TopicConfigs configs, String engine) {
         String path = configs.own().get(TopicConfigKey.WRITE_PATH.key);
-        if (path != null && !metadata.featureLevel().includes(FeatureLevel.PACKS)) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "write.path needs feature level "
-                            + FeatureLevel.PACKS.number()
-                            + ". First upgrade and start all nodes");
-        }
+        requireLevel(configs, TopicConfigKey.WRITE_PATH, FeatureLevel.PACKS);
         if (path != null && !path.equals("members") && !uploads(configs, engine)) {
             throw TopicConfigKey.WRITE_PATH.refused(
                     path,
                     "members, unless the topic has remote.storage.enable=true,"
                             + " remote.log.copy.disable=false and an engine on disk");
+        }
+    }
+
+    /** Refuses a config that a node of an earlier release would ignore. */
+    void requireLevel(TopicConfigs configs, TopicConfigKey key, FeatureLevel level) {
+        if (configs.own().containsKey(key.key) && !metadata.featureLevel().includes(level)) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "%s needs feature level %d. First upgrade and start all nodes"
+                            .formatted(key.key, level.number()));
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -71,6 +72,10 @@ enum TopicConfigKey {
             HeldMessages.MOST_DELAY_MILLIS,
             "Milliseconds until a client's message becomes visible, unless it names a time of its"
                     + " own."),
+    MESSAGE_PUBLISHER_ENABLE(
+            PublisherIdentity.CONFIG,
+            "Whether the publisher's client id and user name are stored with each message of MQTT,"
+                    + " AMQP and the HTTP API."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
             List.of("CreateTime", "LogAppendTime"),

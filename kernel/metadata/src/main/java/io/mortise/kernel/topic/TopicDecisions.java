@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -131,6 +132,7 @@ final class TopicDecisions {
         String engine = configs.inForce(TopicConfigKey.STORAGE_ENGINE);
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
+        checkFeatureLevel(configs);
         tierRules.checkCreation(configs, engine, spec.internal());
         checkInSyncReplicas(configs);
         List<MetadataRecord> records = new ArrayList<>(partitions + 2);
@@ -197,6 +199,7 @@ final class TopicDecisions {
         String engine = sameChoice(before, after) ? engineBefore : chosen(after);
         after.checkEngine(engine, engines.engines());
         after.checkCompaction();
+        checkFeatureLevel(after);
         tierRules.checkChange(topic, before, after, engine);
         checkInSyncReplicas(after);
         List<MetadataRecord> records = new ArrayList<>();
@@ -302,5 +305,10 @@ final class TopicDecisions {
 
     private static String shortened(String name) {
         return name.length() <= 300 ? name : name.substring(0, 300) + "...";
+    }
+
+    private void checkFeatureLevel(TopicConfigs configs) {
+        tierRules.requireLevel(
+                configs, TopicConfigKey.MESSAGE_PUBLISHER_ENABLE, FeatureLevel.JOURNAL_GROUPS);
     }
 }

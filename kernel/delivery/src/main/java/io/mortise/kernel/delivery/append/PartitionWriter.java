@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery.append;
 
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
@@ -52,6 +53,7 @@ public final class PartitionWriter {
     private int rank;
     private boolean awaitsPartition;
     private long delayMillis;
+    private boolean storesPublisher;
 
     /** Creates a writer for partition {@code index} of {@code topic}. */
     public PartitionWriter(AppendRound round, Topic topic, int index) {
@@ -64,18 +66,24 @@ public final class PartitionWriter {
         topicChanged();
     }
 
-    /** Reloads the topic's delay setting. */
+    /** Reloads the topic's settings that apply to each message. */
     public void topicChanged() {
         try {
             delayMillis = Long.parseLong(topic.config(HeldMessages.DELAY_CONFIG));
+            storesPublisher = PublisherIdentity.isStoredBy(topic);
         } catch (IllegalArgumentException e) {
-            delayMillis = 0; // the topic does not support this config
+            delayMillis = 0; // the topic does not support these configs
         }
     }
 
     /** Returns the topic's delay for messages that have no due time of their own. */
     public long delayMillis() {
         return delayMillis;
+    }
+
+    /** Returns true if the topic stores the publisher of each message. */
+    public boolean storesPublisher() {
+        return storesPublisher;
     }
 
     public Topic topic() {

@@ -35,6 +35,13 @@ public interface PublishingClient extends Security.Client {
      */
     byte @Nullable [] origin();
 
+    /**
+     * Returns the client id, or an empty string if there is none. {@link #id} may be a placeholder.
+     */
+    default String clientId() {
+        return id();
+    }
+
     /** Returns the order of the client's publishes; the same object at each call. */
     PublishSequence sequence();
 

@@ -45,6 +45,11 @@ public final class ClientPublisher implements PublishingClient {
             return false;
         }
 
+        /** Returns false if {@link #id} is only a placeholder. */
+        default boolean hasClientId() {
+            return true;
+        }
+
         /** See {@link PublishingClient#origin}. */
         default byte @Nullable [] origin() {
             return null;
@@ -200,6 +205,11 @@ public final class ClientPublisher implements PublishingClient {
     @Override
     public String id() {
         return client.id();
+    }
+
+    @Override
+    public String clientId() {
+        return client.hasClientId() ? client.id() : "";
     }
 
     @Override

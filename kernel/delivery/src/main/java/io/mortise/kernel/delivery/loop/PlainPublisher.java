@@ -71,6 +71,11 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
     }
 
     @Override
+    public boolean hasClientId() {
+        return false;
+    }
+
+    @Override
     public void publish(Message message, @Nullable PublishCallback callback) {
         if (message.retained()) {
             refuse(message, callback);

@@ -4,11 +4,14 @@
 package io.mortise.kernel.delivery.message;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.record.HeaderEncoder;
 import io.mortise.spi.broker.Message;
+import io.mortise.spi.connector.PublisherHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -27,6 +30,8 @@ public final class MessageHeaders {
     private static final byte[] EXPIRY = HeaderNames.EXPIRY.getBytes(US_ASCII);
     private static final byte[] ORIGIN = HeaderNames.ORIGIN.getBytes(US_ASCII);
     private static final byte[] EXACTLY_ONCE = HeaderNames.EXACTLY_ONCE.getBytes(US_ASCII);
+    private static final byte[] CLIENT_ID = PublisherHeaders.CLIENT_ID.getBytes(US_ASCII);
+    private static final byte[] USER_NAME = PublisherHeaders.USER_NAME.getBytes(US_ASCII);
     private static final byte[] NOTHING = {};
     private static final byte[][] QOS_VALUES = {{0}, {1}, {2}};
 
@@ -68,6 +73,20 @@ public final class MessageHeaders {
             }
         }
         count += own.size();
+    }
+
+    /**
+     * Adds the publisher's identity to the encoded headers.
+     *
+     * @param clientId empty if the client has none
+     */
+    public void addPublisher(String clientId, Principal principal) {
+        if (!clientId.isEmpty()) {
+            add(CLIENT_ID, clientId.getBytes(UTF_8));
+        }
+        if (!principal.anonymous()) {
+            add(USER_NAME, principal.name().getBytes(UTF_8));
+        }
     }
 
     private void add(byte[] name, byte[] value) {

@@ -29,6 +29,11 @@ public record AuthorizedPublishing(PublishingClient client) implements Publishin
     }
 
     @Override
+    public String clientId() {
+        return client.clientId();
+    }
+
+    @Override
     public boolean authorized() {
         return true;
     }

@@ -11,6 +11,7 @@ import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.message.MessageHeaders;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.HeldMessages;
@@ -66,6 +67,9 @@ public record LaneMessage(
         long now = services.clock().wallMillis();
         MessageHeaders headers = turn.attachment(LaneMessage.class, MessageHeaders::new);
         headers.encode(message, who.origin(), null);
+        if (PublisherIdentity.isStoredBy(topic)) {
+            headers.addPublisher(who.clientId(), who.principal());
+        }
         if (headers.dueMillis() > now || topic.partition(partition) == null) {
             return null;
         }

@@ -293,6 +293,9 @@ public final class Publisher {
         PartitionWriter writer = place.writer;
         long now = services.clock().wallMillis();
         headers.encode(message, who.origin(), exactlyOnce);
+        if (writer.storesPublisher()) {
+            headers.addPublisher(who.clientId(), who.principal());
+        }
         if (delayed != null && (headers.dueMillis() > now || writer.delayMillis() > 0)) {
             delayed.hold(place, new Publish(who, message, exactlyOnce, told, heard), headers, now);
             return;

@@ -32,6 +32,16 @@ public interface Output {
     void emit(SourceRecord record);
 
     /**
+     * Adds several records to the next commit, as {@link #emit} does.
+     *
+     * @throws IllegalArgumentException if one of them can never be written. The broker has then
+     *     emitted none of them
+     */
+    default void emitAll(List<SourceRecord> records) {
+        records.forEach(this::emit);
+    }
+
+    /**
      * Increments a counter when the next commit succeeds, so a retry counts nothing twice.
      *
      * @throws IllegalStateException if the name is not among {@link ProcessorConnector#counters}

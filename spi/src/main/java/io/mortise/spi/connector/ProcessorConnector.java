@@ -43,6 +43,13 @@ public interface ProcessorConnector extends SinkConnector {
     List<String> outputs(Settings settings);
 
     /**
+     * Returns how to create an output that is missing, as {@link SourceConnector#topicConfig} does.
+     */
+    default Map<String, String> topicConfig(Settings settings, String topic) {
+        return Map.of();
+    }
+
+    /**
      * Returns the names of the compacted topics that tasks read with {@link Output#lookup}. The
      * user who defines the connector must be allowed to read them. The broker keeps the latest
      * committed value of each key on its heap, and starts a task only after it has loaded them.

@@ -10,6 +10,7 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.HeaderEncoder;
+import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Refusal;
@@ -69,6 +70,9 @@ final class DeadLetterWriter {
     /** See {@link SinkConnector#needsOriginalTimestamps}. */
     private final boolean keepsTimestamps;
 
+    /** True if the headers that name a record's publisher are the broker's own. */
+    private final boolean keepsPublisher;
+
     DeadLetterWriter(
             ConnectorDefinition definition,
             String name,
@@ -76,7 +80,8 @@ final class DeadLetterWriter {
             Predicate<String> carried,
             int task,
             String connectorClass,
-            boolean keepsTimestamps) {
+            boolean keepsTimestamps,
+            boolean keepsPublisher) {
         this.definition = definition;
         this.name = name;
         this.topics = topics;
@@ -84,6 +89,7 @@ final class DeadLetterWriter {
         this.task = task;
         this.connectorClass = connectorClass;
         this.keepsTimestamps = keepsTimestamps;
+        this.keepsPublisher = keepsPublisher;
     }
 
     /** Returns the dead-letter writer of a task, or null if the connector has no such topic. */
@@ -99,7 +105,11 @@ final class DeadLetterWriter {
                         task,
                         group.connector().getClass().getName(),
                         group.connector() instanceof SinkConnector sink
-                                && sink.needsOriginalTimestamps());
+                                && sink.needsOriginalTimestamps(),
+                        group.connector() instanceof SinkConnector sink
+                                && PluginCall.call(
+                                        group,
+                                        () -> sink.needsPublisher(group.settings().connector())));
     }
 
     /** Returns the name of the dead-letter topic, or null if the connector has none. */
@@ -207,7 +217,9 @@ final class DeadLetterWriter {
         List<Header> headers = new ArrayList<>();
         for (Header header : record.headers()) {
             boolean own = header.name().startsWith(PREFIX);
-            if (!own) {
+            if (keepsPublisher && PublisherIdentity.isHeader(header.name())) {
+                headers.add(header);
+            } else if (!own) {
                 headers.add(new Header(harmless(header.name()), header.value()));
             } else if (again && ORIGIN.contains(header.name())) {
                 headers.add(header);

@@ -63,7 +63,10 @@ final class ProcessorCommit implements AutoCloseable {
         this.outputs = List.copyOf(connector.outputs(group.settings().connector()));
         this.topics =
                 new SourceTopics(
-                        group.services().topics(), definition.tenant(), List.of(), _ -> Map.of());
+                        group.services().topics(),
+                        definition.tenant(),
+                        List.of(),
+                        name -> connector.topicConfig(group.settings().connector(), name));
         this.producer =
                 group.services()
                         .transactions()
@@ -72,7 +75,7 @@ final class ProcessorCommit implements AutoCloseable {
         this.progress = progress;
         this.counts = progress.counts();
         connector.counters(group.settings().connector()).forEach(counts::register);
-        this.output = new ProcessorOutput(group, connector, state, tables, this::place);
+        this.output = new ProcessorOutput(group, connector, state, tables, this::placeAll);
     }
 
     ProcessorOutput output() {
@@ -107,6 +110,16 @@ final class ProcessorCommit implements AutoCloseable {
             } catch (UnroutableRecordException e) {
                 throw new RefusedException(Reason.NOT_READY, unwritable(name, e));
             }
+        }
+    }
+
+    private void placeAll(List<SourceRecord> records) {
+        int placed = places.size();
+        try {
+            records.forEach(this::place);
+        } catch (IllegalArgumentException e) {
+            places.subList(placed, places.size()).clear();
+            throw e;
         }
     }
 

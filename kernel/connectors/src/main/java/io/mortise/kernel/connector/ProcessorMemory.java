@@ -93,6 +93,14 @@ public final class ProcessorMemory {
             }
         }
 
+        /** Changes the size even if there is no room, which leaves less for the others. */
+        void charge(long estimatedBytes) {
+            long wanted = estimatedBytes - estimatedBytes % STEP_BYTES;
+            if (wanted != bytes) {
+                update(wanted, includedBytes);
+            }
+        }
+
         /**
          * Declares how much of the estimate is stored among the positions, so that it counts once.
          */

@@ -38,7 +38,7 @@ final class ProcessorOutput implements Output, AutoCloseable {
     /** The heap of the records beyond {@link #MAX_PENDING_BYTES}. */
     private final Reservation memory;
 
-    private final Consumer<SourceRecord> admission;
+    private final Consumer<List<SourceRecord>> admission;
     private List<SourceRecord> emitted = new ArrayList<>();
     private long pendingBytes;
     private Input input = Input.MORE;
@@ -56,14 +56,14 @@ final class ProcessorOutput implements Output, AutoCloseable {
     /**
      * Creates an output.
      *
-     * @param admission receives each emitted record, and throws to refuse it
+     * @param admission receives the records of each call, and throws to refuse them all
      */
     ProcessorOutput(
             TaskGroup group,
             ProcessorConnector connector,
             ProcessorState state,
             ProcessorTables tables,
-            Consumer<SourceRecord> admission) {
+            Consumer<List<SourceRecord>> admission) {
         this.topics = List.copyOf(connector.outputs(group.settings().connector()));
         this.counters = List.copyOf(connector.counters(group.settings().connector()));
         this.memory =
@@ -77,6 +77,22 @@ final class ProcessorOutput implements Output, AutoCloseable {
 
     @Override
     public void emit(SourceRecord record) {
+        emitAll(List.of(record));
+    }
+
+    @Override
+    public void emitAll(List<SourceRecord> records) {
+        long bytes = pendingBytes;
+        for (SourceRecord record : records) {
+            check(record, bytes);
+            bytes += SinkBatch.sizeOf(record.key(), record.value(), record.headers());
+        }
+        admission.accept(records);
+        emitted.addAll(records);
+        pendingBytes = bytes;
+    }
+
+    private void check(SourceRecord record, long precedingBytes) {
         if (!topics.contains(record.topic())) {
             throw new IllegalStateException(
                     "topic " + record.topic() + " is not among the processor's outputs " + topics);
@@ -85,17 +101,14 @@ final class ProcessorOutput implements Output, AutoCloseable {
             throw new IllegalStateException("an emitted record must not have a position");
         }
         long maxBytes = MAX_PENDING_BYTES + PENDING_BYTES_PER_STATE_BYTE * state.bytes();
-        if (pendingBytes >= maxBytes) {
+        if (precedingBytes >= maxBytes) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "the output of one batch exceeds "
                             + maxBytes
                             + " bytes: lower batch.max.records");
         }
-        memory.resize(Math.max(0, pendingBytes - MAX_PENDING_BYTES));
-        admission.accept(record);
-        emitted.add(record);
-        pendingBytes += SinkBatch.sizeOf(record.key(), record.value(), record.headers());
+        memory.resize(Math.max(0, precedingBytes - MAX_PENDING_BYTES));
     }
 
     @Override

@@ -248,7 +248,12 @@ final class ProcessorState implements AutoCloseable {
     }
 
     private void reserveHeap() {
-        memory.resize(HEAP_COPIES * bytes + (long) ENTRY_HEAP_BYTES * count + changesHeapBytes);
+        long heapBytes = HEAP_COPIES * bytes + (long) ENTRY_HEAP_BYTES * count + changesHeapBytes;
+        if (maxBytes > Output.MAX_STATE_BYTES) {
+            memory.resize(heapBytes);
+        } else {
+            memory.charge(heapBytes); // Release 0.7.0 admits every state within the default limit.
+        }
     }
 
     private void discardChanges() {

@@ -111,7 +111,9 @@ final class SinkProgress {
 
     /** Returns what the status shows if there is no error. May be empty. */
     String notice() {
-        return Stream.of(delay, retentionWarning, tableWarning, orderWarning)
+        return Stream.concat(
+                        Stream.of(delay, retentionWarning, tableWarning, orderWarning),
+                        readers.stream().map(SinkReader::publisherWarning))
                 .filter(it -> !it.isEmpty())
                 .findFirst()
                 .orElse("");

@@ -326,6 +326,13 @@ final class SinkReader {
                 .writeBytes(bytes, index + BatchFormat.HEADER_BYTES, length);
     }
 
+    /** See {@link SinkSelection#publisherWarning}. */
+    String publisherWarning() {
+        return selection == null || letters != null
+                ? ""
+                : selection.publisherWarning(partition.topic());
+    }
+
     private void add(boolean brokerBuilt, long from, long marker) {
         Supplier<List<Header>> reserved = () -> brokerBuilt ? headers(false) : List.of();
         while (records.next()) {

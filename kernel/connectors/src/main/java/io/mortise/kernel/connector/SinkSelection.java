@@ -14,6 +14,7 @@ import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -99,6 +100,14 @@ final class SinkSelection {
         boolean clears =
                 value != null && value.length == 0 && has(reserved.get(), HeaderNames.RETAINED);
         return clears ? selectClear(selected) : selected;
+    }
+
+    /** Returns a warning if the sink needs publishers that a topic does not store. Thread-safe. */
+    String publisherWarning(Topic topic) {
+        return !needsPublisher || PublisherIdentity.isStoredBy(topic)
+                ? ""
+                : "topic %s does not store the publisher of its messages. Run 'mortise topic config %s --set %s=true'"
+                        .formatted(topic.name(), topic.name(), PublisherIdentity.CONFIG);
     }
 
     /** Returns true if a record passes {@code topics.filter}. */

@@ -45,7 +45,8 @@ final class DeadLetterWriterTest {
                                 "all"),
                         false);
         DeadLetterWriter letters =
-                new DeadLetterWriter(definition, "dead", topics, "t"::equals, 0, "Sink", false);
+                new DeadLetterWriter(
+                        definition, "dead", topics, "t"::equals, 0, "Sink", false, false);
         var record = new SinkRecord("t", "t", 0, 7, 1, new byte[] {1}, new byte[] {2}, List.of());
         var kept =
                 CompletableFuture.runAsync(

@@ -14,6 +14,7 @@ import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.connector.Output;
 import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -114,6 +115,17 @@ class LargeStateTest {
         node.runtime.reset("p");
         node.runtime.restart("q");
         Await.until("q has room", () -> node.next("q", "in-0") == 2);
+    }
+
+    @Test
+    void aStateWithTheDefaultLimitIsCountedButNeverRefused() {
+        pause();
+        node.limitMemory(1 << 20);
+        processor.maxStateBytes = Output.MAX_STATE_BYTES;
+        node.connector("q", List.of("in"), Map.of("signature", "a"));
+        node.append("in", 0, "1");
+        Await.until("q has committed", () -> node.next("q", "in-0") == 1);
+        assertThat(node.reservedBytes()).isGreaterThan(1 << 20);
     }
 
     @Test

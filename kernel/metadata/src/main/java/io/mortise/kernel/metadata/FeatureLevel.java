@@ -53,7 +53,10 @@ public enum FeatureLevel {
     /** The metadata has journal groups, and stubs may name their packs. */
     JOURNAL_GROUPS(11, 5),
 
-    /** A processor's state above 8 MiB is stored in chunks beside its positions. */
+    /**
+     * A processor's state above 8 MiB is stored in chunks beside its positions. SQL queries store
+     * more than single windows.
+     */
     CHUNKED_STATE(12, 5);
 
     /** The highest level that this release supports. */

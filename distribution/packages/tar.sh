@@ -27,7 +27,7 @@ build_core() {
     rm -r "$folder/connectors"
     rm "$folder"/plugins/mortise-storage-s3-*.jar # The largest optional plugin.
     strip_natives "$folder"
-    archive "$folder" "mortise-$version-core-linux.tar.gz"
+    quick=false archive "$folder" "mortise-$version-core-linux.tar.gz" # Its download size has a limit.
 }
 
 build_portable() {

@@ -18,7 +18,7 @@
     <description>SQL queries from topic to topic, with windows.</description>
 
     <properties>
-        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson net.sf.jsqlparser</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson net.sf.jsqlparser com.google.re2j</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
@@ -33,6 +33,10 @@
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.google.re2j</groupId>
+            <artifactId>re2j</artifactId>
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>

@@ -37,8 +37,7 @@ import java.util.stream.IntStream;
 @Timeout(600)
 @Tag("no-rerun")
 class SqlQueryTest {
-    private static final Path PAGE =
-            Path.of(System.getProperty("mortise.root"), "docs/connectors/sql.md");
+
     private static final int KILLS = 10;
     private static final int FAILOVERS = 3;
     private static final int RECORDS_PER_HOUR = 600;
@@ -277,7 +276,7 @@ class SqlQueryTest {
         return IntStream.range(hour * RECORDS_PER_HOUR, (hour + 1) * RECORDS_PER_HOUR);
     }
 
-    private static List<String> results(BrokerProcess broker, String topic, int minCount) {
+    static List<String> results(BrokerProcess broker, String topic, int minCount) {
         ConnectorBroker.await(
                 () -> CommittedRecords.values(broker.bootstrap(), topic).size() >= minCount,
                 () -> topic + " has fewer than " + minCount + " records\n" + broker.log());
@@ -295,8 +294,18 @@ class SqlQueryTest {
     }
 
     private static List<String> blocks(String language) throws IOException {
+        return blocks("sql.md", language);
+    }
+
+    /** Returns the code blocks in a language from a page about connectors. */
+    static List<String> blocks(String page, String language) throws IOException {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(Files.readString(PAGE))
+                .matcher(
+                        Files.readString(
+                                Path.of(
+                                        System.getProperty("mortise.root"),
+                                        "docs/connectors",
+                                        page)))
                 .results()
                 .map(it -> it.group(1))
                 .toList();

@@ -69,7 +69,9 @@ final class CopiedFields {
     /** Returns the paths in the result to which a field is copied. */
     private List<List<String>> targets(List<String> path) {
         List<List<String>> targets = new ArrayList<>();
-        if (statement.star() != null && !statement.columns().containsKey(path.getFirst())) {
+        if (statement.star() != null
+                && !statement.columns().containsKey(path.getFirst())
+                && !statement.excluded().contains(path.getFirst())) {
             targets.add(path);
         }
         sources.forEach(

@@ -4,6 +4,9 @@ package io.mortise.connector.sql;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * A compiled expression.
  *
@@ -17,4 +20,12 @@ interface Evaluator<R> {
      * @throws IllegalArgumentException if the expression has no value for this row
      */
     @Nullable Object evaluate(R row);
+
+    static <R> List<@Nullable Object> evaluateAll(List<Evaluator<R>> expressions, R row) {
+        List<@Nullable Object> values = new ArrayList<>(expressions.size());
+        for (Evaluator<R> expression : expressions) {
+            values.add(expression.evaluate(row));
+        }
+        return values;
+    }
 }

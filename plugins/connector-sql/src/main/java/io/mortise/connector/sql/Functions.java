@@ -2,48 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
+import static io.mortise.connector.sql.StrictFunction.exactly;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.jspecify.annotations.Nullable;
 
-import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.LongBinaryOperator;
 
 /** The scalar functions. */
 final class Functions {
     private static final int MAX_ARGUMENTS = 100;
-
-    /** A function that returns NULL if any argument is NULL. */
-    private record Strict(int minArguments, int maxArguments, Evaluator<Arguments> body) {}
-
-    private static final class Arguments {
-        private final Object[] values;
-
-        Arguments(Object[] values) {
-            this.values = values;
-        }
-
-        Object get(int index) {
-            return values[index];
-        }
-
-        String text(int index) {
-            return Values.text(values[index]);
-        }
-
-        double real(int index) {
-            return Values.real(values[index]);
-        }
-
-        int integer(int index) {
-            return Math.clamp(Values.integer(values[index]), Integer.MIN_VALUE, Integer.MAX_VALUE);
-        }
-
-        int integerOr(int index, int otherwise) {
-            return index < values.length ? integer(index) : otherwise;
-        }
-    }
 
     private Functions() {}
 
@@ -69,7 +44,12 @@ final class Functions {
             case "least" -> fold(call, arguments, null, Values::least);
             case "greatest" -> fold(call, arguments, null, Values::greatest);
             case "concat" -> fold(call, arguments, "", Texts::concat);
-            default -> compileStrict(call, arguments);
+            case "json_array" -> {
+                requireArguments(call, 0, MAX_ARGUMENTS);
+                yield row -> Evaluator.evaluateAll(arguments, row);
+            }
+            case "json_object" -> object(call, arguments);
+            default -> strict(call).compile(call, arguments);
         };
     }
 
@@ -91,32 +71,34 @@ final class Functions {
         }
     }
 
-    private static Strict strict(Term call) {
+    private static StrictFunction strict(Term call) {
         return switch (call.name()) {
-            case "abs" -> of(1, it -> Numbers.abs(it.get(0)));
-            case "sign" -> of(1, it -> (long) Math.signum(it.real(0)));
+            case "abs" -> exactly(1, it -> Numbers.abs(it.get(0)));
+            case "sign" -> exactly(1, it -> (long) Math.signum(it.real(0)));
             case "ceil", "ceiling" -> real(Math::ceil);
             case "floor" -> real(Math::floor);
-            case "round" -> new Strict(1, 2, it -> Numbers.round(it.get(0), it.integerOr(1, 0)));
+            case "round" ->
+                    new StrictFunction(1, 2, it -> Numbers.round(it.get(0), it.integerOr(1, 0)));
             case "sqrt" -> real(Math::sqrt);
             case "exp" -> real(Math::exp);
             case "ln" -> real(Math::log);
             case "log10" -> real(Math::log10);
-            case "power", "pow" -> of(2, it -> Numbers.finite(Math.pow(it.real(0), it.real(1))));
-            case "length" -> of(1, it -> Texts.length(it.text(0)));
-            case "lower" -> of(1, it -> Texts.map(it.text(0), Character::toLowerCase));
+            case "power", "pow" ->
+                    exactly(2, it -> Numbers.finite(Math.pow(it.real(0), it.real(1))));
+            case "length" -> exactly(1, it -> Texts.length(it.text(0)));
+            case "lower" -> exactly(1, it -> Texts.map(it.text(0), Character::toLowerCase));
             case "upper" ->
-                    of(
+                    exactly(
                             1,
                             it ->
                                     Texts.map(
                                             it.text(0),
                                             c -> c == 'ß' ? 'ẞ' : Character.toUpperCase(c)));
-            case "trim" -> of(1, it -> Texts.trim(it.text(0), true, true));
-            case "ltrim" -> of(1, it -> Texts.trim(it.text(0), true, false));
-            case "rtrim" -> of(1, it -> Texts.trim(it.text(0), false, true));
+            case "trim" -> exactly(1, it -> Texts.trim(it.text(0), true, true));
+            case "ltrim" -> exactly(1, it -> Texts.trim(it.text(0), true, false));
+            case "rtrim" -> exactly(1, it -> Texts.trim(it.text(0), false, true));
             case "substring", "substr" ->
-                    new Strict(
+                    new StrictFunction(
                             2,
                             3,
                             it ->
@@ -124,52 +106,74 @@ final class Functions {
                                             it.text(0),
                                             it.integer(1),
                                             it.integerOr(2, Integer.MAX_VALUE)));
-            case "left" -> of(2, it -> Texts.left(it.text(0), it.integer(1)));
-            case "right" -> of(2, it -> Texts.right(it.text(0), it.integer(1)));
-            case "replace" -> of(3, it -> Texts.replace(it.text(0), it.text(1), it.text(2)));
+            case "left" -> exactly(2, it -> Texts.left(it.text(0), it.integer(1)));
+            case "right" -> exactly(2, it -> Texts.right(it.text(0), it.integer(1)));
+            case "replace" -> exactly(3, it -> Texts.replace(it.text(0), it.text(1), it.text(2)));
             case "split_part" ->
-                    of(
+                    exactly(
                             3,
                             it ->
                                     Objects.requireNonNullElse(
                                             Texts.part(it.text(0), it.text(1), it.integer(2)), ""));
-            case "strpos" -> of(2, it -> Texts.position(it.text(0), it.text(1)));
-            case "contains" -> of(2, it -> it.text(0).contains(it.text(1)));
-            case "starts_with" -> of(2, it -> it.text(0).startsWith(it.text(1)));
-            case "ends_with" -> of(2, it -> it.text(0).endsWith(it.text(1)));
-            case "array_length" -> of(1, it -> (long) Values.array(it.get(0)).size());
-            case "parse_time" -> of(1, it -> Casts.epochMillis(it.get(0)));
-            case "format_time" ->
-                    of(1, it -> Instant.ofEpochMilli(Casts.epochMillis(it.get(0))).toString());
+            case "strpos" -> exactly(2, it -> Texts.position(it.text(0), it.text(1)));
+            case "contains" -> exactly(2, it -> it.text(0).contains(it.text(1)));
+            case "starts_with" -> exactly(2, it -> it.text(0).startsWith(it.text(1)));
+            case "ends_with" -> exactly(2, it -> it.text(0).endsWith(it.text(1)));
+            case "array_length" -> exactly(1, it -> (long) Values.array(it.get(0)).size());
+            case "string_split" -> exactly(2, it -> Texts.split(it.text(0), it.text(1)));
+            case "topic_matches" -> exactly(2, it -> Texts.matchesFilter(it.text(0), it.text(1)));
+            case "regexp_matches" -> RegexFunctions.matches(call);
+            case "regexp_extract" -> RegexFunctions.extract(call);
+            case "regexp_replace" -> RegexFunctions.replace(call);
+            case "parse_time" -> TimeFunctions.parse(call);
+            case "format_time" -> TimeFunctions.format(call);
+            case "date_part" -> TimeFunctions.part(call);
+            case "parse_json" -> exactly(1, it -> JsonReader.parse(it.text(0).getBytes(UTF_8)));
+            case "to_base64" -> exactly(1, it -> Bytes.toBase64(it.get(0)));
+            case "from_base64" ->
+                    exactly(
+                            1,
+                            it -> Texts.decode(Bytes.fromBase64(it.text(0)), "the decoded value"));
+            case "base64_bytes" -> exactly(1, it -> Bytes.array(Bytes.fromBase64(it.text(0))));
+            case "div" -> exactly(2, it -> Numbers.quotient(it.get(0), it.get(1)));
+            case "bitand" -> bits((a, b) -> a & b);
+            case "bitor" -> bits((a, b) -> a | b);
+            case "bitxor" -> bits((a, b) -> a ^ b);
+            case "bitnot" -> exactly(1, it -> ~Values.integer(it.get(0)));
+            case "shift_left" -> exactly(2, it -> Numbers.shift(it.get(0), it.integer(1), true));
+            case "shift_right" -> exactly(2, it -> Numbers.shift(it.get(0), it.integer(1), false));
+            case "unnest" ->
+                    throw call.invalid(
+                            "UNNEST belongs in FROM: FROM input, UNNEST(payload.list) AS item");
             default -> throw call.invalid("unknown function " + call.name());
         };
     }
 
-    private static Strict of(int arguments, Evaluator<Arguments> body) {
-        return new Strict(arguments, arguments, body);
+    private static StrictFunction bits(LongBinaryOperator operation) {
+        return exactly(
+                2,
+                it -> operation.applyAsLong(Values.integer(it.get(0)), Values.integer(it.get(1))));
     }
 
-    private static Strict real(DoubleUnaryOperator function) {
-        return of(1, it -> Numbers.finite(function.applyAsDouble(it.real(0))));
+    private static StrictFunction real(DoubleUnaryOperator function) {
+        return exactly(1, it -> Numbers.finite(function.applyAsDouble(it.real(0))));
     }
 
-    private static <R> Evaluator<R> compileStrict(Term call, List<Evaluator<R>> arguments) {
-        Strict function = strict(call);
-        requireArguments(call, function.minArguments(), function.maxArguments());
+    private static <R> Evaluator<R> object(Term call, List<Evaluator<R>> arguments) {
+        requireArguments(call, 0, MAX_ARGUMENTS);
+        if (call.arguments().size() % 2 != 0) {
+            throw call.invalid("json_object takes pairs of a name and a value");
+        }
         return row -> {
-            var values = new Object[arguments.size()];
-            for (int i = 0; i < values.length; i++) {
-                Object value = arguments.get(i).evaluate(row);
-                if (value == null) {
-                    return null;
+            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < arguments.size(); i += 2) {
+                Object name = arguments.get(i).evaluate(row);
+                if (name == null) {
+                    throw new IllegalArgumentException("json_object: a name is NULL");
                 }
-                values[i] = value;
+                fields.put(Casts.text(name), arguments.get(i + 1).evaluate(row));
             }
-            try {
-                return function.body().evaluate(new Arguments(values));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(call.name() + ": " + e.getMessage(), e);
-            }
+            return fields;
         };
     }
 

@@ -8,14 +8,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Compiles expressions on one group of a closed window, and collects the aggregates that they use.
- */
+/** Compiles expressions on one group, and collects the aggregates that they use. */
 final class GroupCompiler extends TermCompiler<GroupRow> {
+    private final RecordCompiler records;
+    private final boolean windowed;
     private final List<String> groups;
     private final Map<String, Term> aggregates = new LinkedHashMap<>();
 
-    GroupCompiler(List<Term> groups) {
+    GroupCompiler(Tables tables, RecordCompiler records, List<Term> groups, boolean windowed) {
+        super(tables);
+        this.records = records;
+        this.windowed = windowed;
         this.groups = groups.stream().map(Term::canonical).toList();
     }
 
@@ -42,11 +45,14 @@ final class GroupCompiler extends TermCompiler<GroupRow> {
             return row -> row.aggregates().get(index);
         }
         if (isWindowBound(term)) {
+            if (!windowed) {
+                throw term.invalid(term.name() + " needs " + QuerySettings.SIZE);
+            }
             return term.is(Term.Kind.COLUMN, "window_start")
                     ? GroupRow::startMillis
                     : GroupRow::endMillis;
         }
-        if (RecordCompiler.readsRecord(term)) {
+        if (records.readsRecord(term)) {
             throw term.invalid("this value must be in GROUP BY or inside an aggregate");
         }
         return null;

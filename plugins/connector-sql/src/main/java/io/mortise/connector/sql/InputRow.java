@@ -20,12 +20,23 @@ final class InputRow {
     private final SinkRecord record;
     private final PayloadFields fields;
     private final FieldTypes types;
+    private final @Nullable Object[] computed;
     private @Nullable Object @Nullable [] values;
 
-    InputRow(SinkRecord record, PayloadFields fields) {
+    InputRow(SinkRecord record, InputPlan plan) {
         this.record = record;
-        this.fields = fields;
+        this.fields = plan.fields();
+        this.computed = new Object[plan.arrays().size() + plan.historyCalls().size()];
         this.types = fields.declaredTypes(record);
+    }
+
+    /** Returns the current element of an UNNEST, or the result of a {@link HistoryCall}. */
+    @Nullable Object computed(int slot) {
+        return computed[slot];
+    }
+
+    void setComputed(int slot, @Nullable Object value) {
+        computed[slot] = value;
     }
 
     FieldTypes types() {

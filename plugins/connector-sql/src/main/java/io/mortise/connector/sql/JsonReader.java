@@ -23,7 +23,7 @@ import java.util.Map;
 
 /** Creates {@link Values} from one JSON text. */
 final class JsonReader {
-    private static final int MAX_VALUES = 200_000;
+
     private static final int MAX_DEPTH = 200;
 
     /** A double keeps any decimal number of this many digits. */
@@ -63,6 +63,23 @@ final class JsonReader {
         return StrictUtf8.parser(FACTORY, json);
     }
 
+    /** Reads a whole text. An empty one is NULL. */
+    static @Nullable Object parse(byte[] json) {
+        try (JsonParser parser = open(json)) {
+            Object value = parser.nextToken() == null ? null : new JsonReader(parser).value();
+            requireEnd(parser);
+            return value;
+        } catch (IOException e) {
+            throw invalid(e);
+        }
+    }
+
+    static void requireEnd(JsonParser parser) throws IOException {
+        if (parser.nextToken() != null) {
+            throw new IllegalArgumentException("the value is not JSON: more text follows its end");
+        }
+    }
+
     /** Reads an array that {@link JsonWriter} wrote. */
     static List<?> parseArray(String json) {
         try (JsonParser parser = STATE_FACTORY.createParser(json)) {
@@ -89,9 +106,11 @@ final class JsonReader {
 
     /** Reads the value that begins at the parser's current token. */
     @Nullable Object value() throws IOException {
-        if (++values > MAX_VALUES) {
+        if (++values > Values.MAX_ELEMENTS) {
             throw new IllegalArgumentException(
-                    "the fields that the query uses contain more than " + MAX_VALUES + " values");
+                    "the fields that the query uses contain more than "
+                            + Values.MAX_ELEMENTS
+                            + " values");
         }
         return switch (parser.currentToken()) {
             case VALUE_STRING -> parser.getText();

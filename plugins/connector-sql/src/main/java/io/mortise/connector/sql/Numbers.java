@@ -68,6 +68,27 @@ final class Numbers {
                 : compute(a, b, (x, y) -> x % y, BigInteger::remainder, (x, y) -> x % y);
     }
 
+    /** Divides, and drops the fraction. */
+    static @Nullable Object quotient(Object a, Object b) {
+        return Values.real(b) == 0
+                ? null
+                : Values.normalized(
+                        compute(
+                                a,
+                                b,
+                                Math::divideExact,
+                                BigInteger::divide,
+                                (x, y) -> x / y < 0 ? Math.ceil(x / y) : Math.floor(x / y)));
+    }
+
+    /** Shifts a 64-bit integer. A left shift loses no bits, and a right shift keeps the sign. */
+    static Object shift(Object value, int bits, boolean left) {
+        if (bits < 0 || bits >= Long.SIZE) {
+            throw new IllegalArgumentException("the number of bits must be from 0 to 63");
+        }
+        return narrow(BigInteger.valueOf(Values.integer(value)).shiftLeft(left ? bits : -bits));
+    }
+
     static Object negate(Object value) {
         return multiply(value, -1L);
     }

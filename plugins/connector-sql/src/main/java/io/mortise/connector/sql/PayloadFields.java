@@ -55,10 +55,7 @@ final class PayloadFields {
             if (parser.nextToken() != null) {
                 read(root, parser, new JsonReader(parser), values);
             }
-            if (parser.nextToken() != null) {
-                throw new IllegalArgumentException(
-                        "the value is not JSON: more text follows its end");
-            }
+            JsonReader.requireEnd(parser);
             return values;
         } catch (IOException e) {
             throw JsonReader.invalid(e);

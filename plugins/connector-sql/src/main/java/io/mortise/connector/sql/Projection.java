@@ -14,18 +14,38 @@ import java.util.Set;
 final class Projection<R> {
     private final @Nullable Evaluator<R> star;
     private final Map<String, Evaluator<R>> columns = new LinkedHashMap<>();
+    private final Set<String> excluded;
     private final @Nullable Evaluator<R> key;
+    private final @Nullable Evaluator<R> bareValue;
 
-    Projection(TermCompiler<R> compiler, QueryParser.Parsed statement, @Nullable Term key) {
+    Projection(
+            TermCompiler<R> compiler,
+            QueryParser.Parsed statement,
+            @Nullable Term key,
+            @Nullable Term bareValue) {
         Term all = statement.star();
-        this.star = all == null || statement.columns().isEmpty() ? null : compiler.compile(all);
+        this.excluded = statement.excluded();
+        if (bareValue != null && !excluded.isEmpty()) {
+            throw bareValue.invalid(
+                    "this value replaces the result, so EXCLUDE would have no effect");
+        }
+        this.star =
+                all == null || (statement.columns().isEmpty() && excluded.isEmpty())
+                        ? null
+                        : compiler.compile(all);
         statement.columns().forEach((name, term) -> columns.put(name, compiler.compile(term)));
         this.key = key == null ? null : compiler.compile(key);
+        this.bareValue = bareValue == null ? null : compiler.compile(bareValue);
     }
 
     /** Returns true for a plain {@code SELECT *}, whose result is the input. */
     boolean copiesInput() {
-        return columns.isEmpty();
+        return columns.isEmpty() && excluded.isEmpty() && !isBare();
+    }
+
+    /** Returns true if a result is the text of one expression instead of a JSON object. */
+    boolean isBare() {
+        return bareValue != null;
     }
 
     byte[] value(R row) {
@@ -33,12 +53,22 @@ final class Projection<R> {
     }
 
     byte[] value(R row, Set<String> omittedColumns) {
+        if (bareValue != null) {
+            Object value = bareValue.evaluate(row);
+            if (value == null) {
+                throw new IllegalArgumentException(
+                        QuerySettings.OUTPUT_VALUE
+                                + " is NULL; skip such rows with a condition, or use coalesce");
+            }
+            return Casts.text(value).getBytes(UTF_8);
+        }
         var json = new StringBuilder(128).append('{');
         Object payload = star == null ? null : star.evaluate(row);
         if (payload instanceof Map<?, ?> fields) {
             fields.forEach(
                     (name, value) -> {
-                        if (!columns.containsKey((String) name)) {
+                        if (!columns.containsKey((String) name)
+                                && !excluded.contains((String) name)) {
                             JsonWriter.appendField(json, (String) name, value);
                         }
                     });

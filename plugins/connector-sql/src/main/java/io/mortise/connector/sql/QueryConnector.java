@@ -34,12 +34,7 @@ final class QueryConnector implements ProcessorConnector {
     public List<SettingFault> validate(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(QuerySettings.faults(settings));
         try {
-            var planner = new QueryPlanner(settings);
-            if (QuerySettings.isWindowed(settings)) {
-                planner.windowed();
-            } else {
-                planner.select();
-            }
+            faults.addAll(QuerySettings.faults(settings, QueryPlanner.plan(settings)));
         } catch (InvalidQueryException e) {
             faults.add(e.fault());
         }
@@ -51,45 +46,78 @@ final class QueryConnector implements ProcessorConnector {
         List<String> topics = new ArrayList<>(List.of(settings.text(QuerySettings.OUTPUT_TOPIC)));
         if (QuerySettings.isWindowed(settings)) {
             topics.add(QuerySettings.lateTopic(settings));
-            if (QuerySettings.isTolerant(settings)) {
-                topics.add(QuerySettings.failedTopic(settings));
-            }
+        }
+        if (QuerySettings.isTolerant(settings)
+                && QueryPlanner.plan(settings) instanceof GroupQuery) {
+            topics.add(QuerySettings.failedTopic(settings));
         }
         return topics.stream().distinct().toList();
     }
 
     @Override
+    public Map<String, String> topicConfig(Settings settings, String topic) {
+        return topic.equals(settings.text(QuerySettings.OUTPUT_TOPIC))
+                        && QuerySettings.isRunning(settings, QueryPlanner.plan(settings))
+                ? Map.of("cleanup.policy", "compact")
+                : Map.of();
+    }
+
+    @Override
+    public List<String> tables(Settings settings) {
+        return QueryPlanner.plan(settings).tables();
+    }
+
+    @Override
+    public String tableKey(byte[] recordKey) {
+        return Tables.key(ProcessorConnector.super.tableKey(recordKey));
+    }
+
+    @Override
+    public boolean needsPublisher(Settings settings) {
+        return QueryPlanner.plan(settings).input().needsPublisher();
+    }
+
+    @Override
     public List<String> counters(Settings settings) {
-        return QuerySettings.isWindowed(settings)
-                ? List.of(
-                        WindowTask.LATE_RECORDS,
-                        WindowResults.FAILED_GROUPS,
-                        WindowTask.DISCARDED_VALUES)
+        if (QuerySettings.isWindowed(settings)) {
+            return List.of(
+                    WindowOperator.LATE_RECORDS,
+                    GroupResults.FAILED_GROUPS,
+                    QueryTask.DISCARDED_VALUES);
+        }
+        Query query = QueryPlanner.plan(settings);
+        if (query instanceof GroupQuery) {
+            return List.of(GroupResults.FAILED_GROUPS, QueryTask.DISCARDED_VALUES);
+        }
+        return QuerySettings.isKeyed(settings, query)
+                ? List.of(QueryTask.DISCARDED_VALUES)
                 : List.of();
     }
 
     @Override
     public String stateSignature(Settings settings) {
-        if (!QuerySettings.isWindowed(settings)) {
-            return "";
-        }
-        WindowSpec window = QuerySettings.window(settings);
-        return "size "
-                + window.sizeMillis()
-                + " advance "
-                + window.advanceMillis()
-                + " "
-                + new QueryPlanner(settings).windowed().signature();
+        return switch (QueryPlanner.plan(settings)) {
+            case GroupQuery grouped -> grouped.signature();
+            case SelectQuery select -> QuerySettings.isKeyed(settings, select) ? "history" : "";
+        };
+    }
+
+    @Override
+    public long maxStateBytes(Settings settings) {
+        return QuerySettings.maxStateBytes(settings);
     }
 
     @Override
     public boolean acceptsState(Settings settings, Map<String, String> state) {
-        return !WindowState.hasOpenWindows(state);
+        return !AggregateLayout.hasGroups(state)
+                || (QueryPlanner.plan(settings) instanceof GroupQuery query
+                        && AggregateLayout.canContinue(
+                                query, QuerySettings.isWindowed(settings), state));
     }
 
     @Override
     public boolean emitsEveryRecord(Settings settings) {
-        return !QuerySettings.isWindowed(settings) && !new QueryPlanner(settings).hasWhere();
+        return !QueryPlanner.plan(settings).filters();
     }
 
     @Override
@@ -99,8 +127,6 @@ final class QueryConnector implements ProcessorConnector {
 
     @Override
     public SinkTask task(TaskContext context) {
-        return QuerySettings.isWindowed(context.settings())
-                ? new WindowTask(context, context.plugin().clock())
-                : new SelectTask(context);
+        return new QueryTask(context, context.plugin().clock());
     }
 }

@@ -13,16 +13,21 @@ import net.sf.jsqlparser.parser.Token;
 import net.sf.jsqlparser.parser.feature.FeatureConfiguration;
 import net.sf.jsqlparser.schema.Table;
 import net.sf.jsqlparser.statement.select.AllColumns;
+import net.sf.jsqlparser.statement.select.Join;
 import net.sf.jsqlparser.statement.select.PlainSelect;
+import net.sf.jsqlparser.statement.select.Select;
 import net.sf.jsqlparser.statement.select.SelectItem;
 import net.sf.jsqlparser.statement.select.SetOperationList;
+import net.sf.jsqlparser.statement.select.TableFunction;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
@@ -34,11 +39,15 @@ final class QueryParser {
      * A parsed statement.
      *
      * @param star the {@code *} that begins the select list, or null if there is none
+     * @param excluded the fields that {@code *} leaves out
      * @param columns the other selected expressions by their names, in order
+     * @param unnested the arrays of UNNEST by the names of their elements, in order
      */
     record Parsed(
             @Nullable Term star,
+            Set<String> excluded,
             Map<String, Term> columns,
+            Map<String, Term> unnested,
             @Nullable Term where,
             List<Term> groups,
             @Nullable Term having) {}
@@ -60,6 +69,9 @@ final class QueryParser {
                     union when where with xor\
                     """
                             .split("\\s+", -1));
+
+    /** The words that begin a clause of a top-N query. */
+    private static final Set<String> FLINK_WORDS = Set.of("order", "limit", "qualify");
 
     private final SqlText source;
     private final String masked;
@@ -85,13 +97,22 @@ final class QueryParser {
         if (!(first instanceof PlainSelect select) || select.getSelectItems() == null) {
             throw source.invalid(0, "a query must begin with SELECT");
         }
+        if (select.getFromItem() instanceof Select subquery) {
+            throw source.invalid(
+                    TermReader.offset(subquery, 0),
+                    "a subquery is not supported; chain two queries instead"
+                            + TermReader.USE_FLINK);
+        }
         if (!(select.getFromItem() instanceof Table table)
                 || !table.getFullyQualifiedName().equalsIgnoreCase("input")) {
             throw source.invalid(
                     TermReader.offset(select.getFromItem(), masked.length()),
                     "a query reads FROM input, which stands for the connector's topics");
         }
+        Map<String, Term> unnested = new LinkedHashMap<>();
+        String joins = readJoins(select, unnested);
         Term star = null;
+        Set<String> excluded = new HashSet<>();
         Map<String, Term> columns = new LinkedHashMap<>();
         var items = new StringJoiner(",");
         for (SelectItem<?> item : select.getSelectItems()) {
@@ -104,7 +125,7 @@ final class QueryParser {
                                 List.of(),
                                 source,
                                 TermReader.offset(item, 0));
-                items.add("*");
+                items.add("*" + readExcluded((AllColumns) item.getExpression(), excluded));
                 continue;
             }
             Term term = terms.read(item.getExpression());
@@ -116,18 +137,16 @@ final class QueryParser {
             if (columns.put(name, term) != null) {
                 throw term.invalid("two columns are named " + name + "; rename one with AS");
             }
-            items.add(
-                    item.getExpression()
-                            + (alias == null
-                                    ? ""
-                                    : (alias.isUseAs() ? " AS " : " ") + alias.getName()));
+            items.add(item.getExpression() + aliasText(alias));
         }
         ExpressionList<Expression> groups =
                 select.getGroupBy() == null ? null : select.getGroupBy().getGroupByExpressionList();
         var result =
                 new Parsed(
                         star,
+                        excluded,
                         columns,
+                        unnested,
                         optional(select.getWhere()),
                         groups == null ? List.of() : groups.stream().map(terms::read).toList(),
                         optional(select.getHaving()));
@@ -135,11 +154,63 @@ final class QueryParser {
                 "SELECT "
                         + items
                         + " FROM input"
+                        + joins
                         + clause(" WHERE ", select.getWhere())
                         + clause(" GROUP BY ", groups)
                         + clause(" HAVING ", select.getHaving())
                         + ";");
         return result;
+    }
+
+    /** Collects the calls of UNNEST that follow the input, and returns their text. */
+    private String readJoins(PlainSelect select, Map<String, Term> unnested) {
+        var text = new StringBuilder();
+        for (Join join : Objects.requireNonNullElse(select.getJoins(), List.<Join>of())) {
+            if (!(join.getFromItem() instanceof TableFunction table)
+                    || !"unnest".equalsIgnoreCase(table.getFunction().getName())) {
+                throw source.invalid(
+                        TermReader.offset(join, 0),
+                        "a join is not supported; lookup() reads a table" + TermReader.USE_FLINK);
+            }
+            Term call = terms.read(table.getFunction());
+            Alias alias = table.getAlias();
+            if (alias == null
+                    || alias.getName().startsWith("'")
+                    || !call.is(Term.Kind.FUNCTION, "unnest")
+                    || !(join.isSimple() || join.isCross())) {
+                throw call.invalid("UNNEST has the form FROM input, UNNEST(payload.list) AS item");
+            }
+            Functions.requireArguments(call, 1, 1);
+            if (unnested.put(
+                            SqlText.name(alias.getName()).toLowerCase(Locale.ROOT),
+                            call.arguments().getFirst())
+                    != null) {
+                throw call.invalid("two elements are named " + alias.getName());
+            }
+            text.append(join.isCross() ? " CROSS JOIN " : ", ")
+                    .append(table.getFunction())
+                    .append(aliasText(alias));
+        }
+        return text.toString();
+    }
+
+    /** Collects the names after EXCLUDE, and returns the text of that clause. */
+    private static String readExcluded(AllColumns star, Set<String> excluded) {
+        if (star.getExceptColumns() == null) {
+            return "";
+        }
+        var text = new StringJoiner(",", " EXCLUDE (", ")");
+        star.getExceptColumns()
+                .forEach(
+                        column -> {
+                            excluded.add(SqlText.name(column.getColumnName()));
+                            text.add(column.getColumnName());
+                        });
+        return text.toString();
+    }
+
+    private static String aliasText(@Nullable Alias alias) {
+        return alias == null ? "" : (alias.isUseAs() ? " AS " : " ") + alias.getName();
     }
 
     private @Nullable Term optional(@Nullable Expression expression) {
@@ -151,6 +222,9 @@ final class QueryParser {
     }
 
     private static String defaultName(Term term) {
+        if (term.is(Term.Kind.OPERATOR, Term.OVER)) {
+            return term.arguments().getFirst().name();
+        }
         if (term.kind() == Term.Kind.COLUMN || term.kind() == Term.Kind.FUNCTION) {
             return term.name();
         }
@@ -168,9 +242,24 @@ final class QueryParser {
     private void requireOnly(String understood) {
         Matcher expected = WORD.matcher(understood);
         Matcher actual = WORD.matcher(masked);
-        while (actual.find()) {
-            if (!expected.find() || !expected.group().equalsIgnoreCase(actual.group())) {
-                throw source.invalid(actual.start(), actual.group() + " is not supported here");
+        String next = expected.find() ? expected.group() : "";
+        String previous = "";
+        // JSqlParser drops doubled parentheses from a call with OVER or FILTER.
+        int dropped = 0;
+        for (; actual.find(); previous = actual.group()) {
+            if (next.equalsIgnoreCase(actual.group())) {
+                next = expected.find() ? expected.group() : "";
+            } else if (actual.group().equals("(") && previous.equals("(")) {
+                dropped++;
+            } else if (actual.group().equals(")") && dropped > 0) {
+                dropped--;
+            } else {
+                boolean flink = FLINK_WORDS.contains(actual.group().toLowerCase(Locale.ROOT));
+                throw source.invalid(
+                        actual.start(),
+                        actual.group()
+                                + " is not supported here"
+                                + (flink ? TermReader.USE_FLINK : ""));
             }
         }
     }
@@ -223,17 +312,28 @@ final class QueryParser {
 
         /**
          * Turns the keywords of other dialects into identifiers, and also any word after a dot.
-         * JSqlParser would take names such as {@code key} and {@code high} for operators.
+         * JSqlParser would take names such as {@code key} and {@code high} for operators. EXCLUDE
+         * and PARTITION are keywords only where no name can stand.
          */
         void releaseKeywords() {
             Token start = token;
-            boolean afterDot = false;
+            String previous = "";
+            String beforePrevious = "";
             while (getNextToken().kind != EOF) {
-                if (NAME.matcher(token.image).matches()
-                        && (afterDot || !KEYWORDS.contains(token.image.toLowerCase(Locale.ROOT)))) {
+                String word = token.image.toLowerCase(Locale.ROOT);
+                boolean keyword =
+                        switch (word) {
+                            case "exclude" ->
+                                    beforePrevious.equals("select") && previous.equals("*");
+                            case "partition" ->
+                                    beforePrevious.equals("over") && previous.equals("(");
+                            default -> KEYWORDS.contains(word) && !previous.equals(".");
+                        };
+                if (!keyword && NAME.matcher(token.image).matches()) {
                     token.kind = S_IDENTIFIER;
                 }
-                afterDot = token.image.equals(".");
+                beforePrevious = previous;
+                previous = previous.equals(".") ? "" : word;
             }
             token = start;
             jj_nt = start.next;

@@ -4,11 +4,14 @@ package io.mortise.connector.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -19,45 +22,72 @@ final class QueryPlanner {
 
     private final Settings settings;
     private final QueryParser.Parsed statement;
-    private final RecordCompiler records = new RecordCompiler();
+    private final Tables tables;
+    private final RecordCompiler records;
     private int expandedCharacters;
 
-    QueryPlanner(Settings settings) {
+    private QueryPlanner(Settings settings, Supplier<Output> output) {
         this.settings = settings;
         this.statement = parser(QuerySettings.SQL).statement();
+        this.tables = new Tables(output);
+        this.records = new RecordCompiler(tables, statement.unnested());
     }
 
-    boolean hasWhere() {
-        return statement.where() != null;
+    /** Compiles a query that a task runs. */
+    static Query plan(TaskContext context) {
+        return new QueryPlanner(context.settings(), context::output).query();
     }
 
-    SelectQuery select() {
-        Term grouping =
-                statement.groups().isEmpty() ? statement.having() : statement.groups().getFirst();
-        if (grouping != null) {
-            throw grouping.invalid("GROUP BY and HAVING need " + QuerySettings.SIZE);
+    /** Compiles a query that is only inspected. */
+    static Query plan(Settings settings) {
+        return new QueryPlanner(
+                        settings,
+                        () -> {
+                            throw new IllegalStateException("the query has no task");
+                        })
+                .query();
+    }
+
+    private Query query() {
+        boolean grouped =
+                QuerySettings.isWindowed(settings)
+                        || !statement.groups().isEmpty()
+                        || statement.having() != null
+                        || statement.columns().values().stream()
+                                .anyMatch(QueryPlanner::hasAggregate);
+        return grouped ? grouped() : select();
+    }
+
+    private static boolean hasAggregate(Term term) {
+        for (Term argument : term.arguments()) {
+            if (hasAggregate(argument)) {
+                return true;
+            }
         }
-        var projection = new Projection<>(records, statement, key());
-        return new SelectQuery(
-                records.fields(),
-                condition(records, statement.where()),
-                projection,
-                new CopiedFields(statement));
+        return Aggregate.of(term) != null;
     }
 
-    WindowQuery windowed() {
+    private SelectQuery select() {
+        Projection<InputRow> projection = projection(records);
+        InputPlan input = records.plan(condition(records, statement.where()));
+        return new SelectQuery(
+                input, tables.names(), projection, new CopiedFields(statement), filters());
+    }
+
+    private GroupQuery grouped() {
         Term star = statement.star();
         if (star != null) {
-            throw star.invalid("a query with windows cannot select *");
+            throw star.invalid("a query with windows or aggregates cannot select *");
         }
+        boolean windowed = QuerySettings.isWindowed(settings);
         // Every group belongs to one window, so the bounds add nothing to GROUP BY.
         List<Term> groups =
                 statement.groups().stream()
                         .map(this::group)
-                        .filter(it -> !GroupCompiler.isWindowBound(it))
+                        .filter(it -> !(windowed && GroupCompiler.isWindowBound(it)))
                         .toList();
-        var results = new GroupCompiler(groups);
-        var projection = new Projection<>(results, statement, key());
+        var results = new GroupCompiler(tables, records, groups, windowed);
+        Projection<GroupRow> projection = projection(results);
         Evaluator<GroupRow> having = condition(results, statement.having());
         List<Term> calls = results.aggregates();
         Term time =
@@ -65,21 +95,40 @@ final class QueryPlanner {
                         ? parser(QuerySettings.TIME).expression()
                         : new QueryParser(new SqlText(QuerySettings.TIME, "timestamp"))
                                 .expression();
-        return new WindowQuery(
-                records.fields(),
-                condition(records, statement.where()),
-                records.compile(time),
-                groups.stream().map(records::compile).toList(),
+        Evaluator<InputRow> where = condition(records, statement.where());
+        Evaluator<InputRow> rowTime = records.compile(time);
+        List<Evaluator<InputRow>> keys = records.compileAll(groups);
+        List<Evaluator<InputRow>> arguments =
+                records.compileAll(calls.stream().map(it -> it.arguments().getFirst()).toList());
+        return new GroupQuery(
+                records.plan(where),
+                tables.names(),
+                rowTime,
+                keys,
                 calls.stream().map(it -> requireNonNull(Aggregate.of(it))).toList(),
-                calls.stream().map(it -> records.compile(it.arguments().getFirst())).toList(),
+                arguments,
                 having,
                 projection,
-                "time "
+                QuerySettings.windowSignature(settings)
+                        + records.unnestSignature()
+                        + " time "
                         + time.canonical()
                         + " groups "
-                        + canonical(groups)
-                        + " aggregates "
-                        + canonical(calls));
+                        + canonical(groups),
+                calls.stream().map(Term::canonical).toList(),
+                windowed || filters());
+    }
+
+    private boolean filters() {
+        return statement.where() != null || statement.having() != null;
+    }
+
+    private <R> Projection<R> projection(TermCompiler<R> compiler) {
+        return new Projection<>(
+                compiler,
+                statement,
+                optional(QuerySettings.OUTPUT_KEY),
+                optional(QuerySettings.OUTPUT_VALUE));
     }
 
     private static String canonical(List<Term> terms) {
@@ -90,10 +139,8 @@ final class QueryPlanner {
         return new QueryParser(new SqlText(setting, settings.text(setting)));
     }
 
-    private @Nullable Term key() {
-        return settings.has(QuerySettings.OUTPUT_KEY)
-                ? expand(parser(QuerySettings.OUTPUT_KEY).expression())
-                : null;
+    private @Nullable Term optional(String setting) {
+        return settings.has(setting) ? expand(parser(setting).expression()) : null;
     }
 
     private <R> Evaluator<R> condition(TermCompiler<R> compiler, @Nullable Term term) {
@@ -125,7 +172,7 @@ final class QueryPlanner {
      */
     private Term expand(Term term) {
         if (term.kind() == Term.Kind.COLUMN
-                && !RecordCompiler.readsRecord(term)
+                && !records.readsRecord(term)
                 && !GroupCompiler.isWindowBound(term)) {
             return substitute(term, statement.columns().getOrDefault(term.name(), term));
         }

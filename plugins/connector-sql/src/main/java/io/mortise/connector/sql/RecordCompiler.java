@@ -2,16 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.spi.connector.PublisherHeaders;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
-/**
- * Compiles expressions on one input record, and collects the fields of the payload that they use.
- */
+/** Compiles expressions on one input row, and collects what must be read or computed for them. */
 final class RecordCompiler extends TermCompiler<InputRow> {
     private static final Map<String, Evaluator<InputRow>> METADATA =
             Map.of(
@@ -23,13 +26,43 @@ final class RecordCompiler extends TermCompiler<InputRow> {
                     "offset", row -> row.record().offset(),
                     "timestamp", row -> row.record().timestampMillis());
 
-    private final PayloadFields fields = new PayloadFields();
+    private static final Map<String, String> PUBLISHER_HEADERS =
+            Map.of("client_id", PublisherHeaders.CLIENT_ID, "username", PublisherHeaders.USER_NAME);
+    private static final Set<String> RECORD_FUNCTIONS =
+            Set.of("level", "header", "payload_bytes", "client_id", "username");
 
-    /** Returns true if a term is a column of the record, or a function that reads the record. */
-    static boolean readsRecord(Term term) {
+    private final PayloadFields fields = new PayloadFields();
+    private final List<String> elements = new ArrayList<>();
+    private final List<Evaluator<InputRow>> arrays = new ArrayList<>();
+    private final List<HistoryCall> historyCalls = new ArrayList<>();
+    private final StringBuilder unnestSignature = new StringBuilder();
+    private boolean needsPublisher;
+
+    RecordCompiler(Tables tables, Map<String, Term> unnested) {
+        super(tables);
+        unnested.forEach(this::unnest);
+    }
+
+    private void unnest(String name, Term array) {
+        var element =
+                new Term(Term.Kind.COLUMN, name, null, List.of(), array.source(), array.offset());
+        if (readsRecord(element) || GroupCompiler.isWindowBound(element)) {
+            throw array.invalid(name + " is a built-in column; give the element another name");
+        }
+        arrays.add(compile(array));
+        if (!historyCalls.isEmpty()) {
+            throw array.invalid("lag, latest and changed are not allowed in UNNEST");
+        }
+        elements.add(name);
+        unnestSignature.append(" unnest ").append(array.canonical()).append(" as ").append(name);
+    }
+
+    /** Returns true if a term is a column of the row, or a function that reads the record. */
+    boolean readsRecord(Term term) {
         return term.is(Term.Kind.COLUMN, "payload")
-                || term.is(Term.Kind.FUNCTION, "level")
-                || term.is(Term.Kind.FUNCTION, "header")
+                || term.is(Term.Kind.OPERATOR, Term.OVER)
+                || (term.kind() == Term.Kind.FUNCTION && RECORD_FUNCTIONS.contains(term.name()))
+                || elementSlot(term) >= 0
                 || metadata(term) != null;
     }
 
@@ -45,13 +78,26 @@ final class RecordCompiler extends TermCompiler<InputRow> {
         return root.is(Term.Kind.COLUMN, "payload") ? path : null;
     }
 
-    PayloadFields fields() {
-        return fields;
+    /** Describes the calls of UNNEST, on which the meaning of any state depends. Empty if none. */
+    String unnestSignature() {
+        return unnestSignature.toString();
+    }
+
+    /** Returns the plan of the rows. Must be called after all expressions have been compiled. */
+    InputPlan plan(Evaluator<InputRow> where) {
+        return new InputPlan(
+                fields, List.copyOf(arrays), List.copyOf(historyCalls), where, needsPublisher);
     }
 
     @Override
     @Nullable Evaluator<InputRow> resolve(Term term) {
-        if (Aggregate.of(term) != null || GroupCompiler.isWindowBound(term)) {
+        if (Aggregate.of(term) != null) {
+            throw term.invalid(
+                    term.name()
+                            + " is not allowed in WHERE, GROUP BY, UNNEST, lag or another"
+                            + " aggregate");
+        }
+        if (GroupCompiler.isWindowBound(term)) {
             throw term.invalid(
                     term.name()
                             + " needs "
@@ -63,8 +109,58 @@ final class RecordCompiler extends TermCompiler<InputRow> {
             int slot = fields.slot(path);
             return row -> row.field(slot, path);
         }
-        if (term.kind() != Term.Kind.FUNCTION || !readsRecord(term)) {
-            return metadata(term);
+        int slot = term.is(Term.Kind.OPERATOR, Term.OVER) ? historySlot(term) : elementSlot(term);
+        if (slot >= 0) {
+            return row -> row.computed(slot);
+        }
+        return term.kind() == Term.Kind.FUNCTION && readsRecord(term)
+                ? recordFunction(term)
+                : metadata(term);
+    }
+
+    private int elementSlot(Term term) {
+        return term.kind() == Term.Kind.COLUMN
+                ? elements.indexOf(term.name().toLowerCase(Locale.ROOT))
+                : -1;
+    }
+
+    /** Registers a call after those in its operands, so that these are evaluated first. */
+    private int historySlot(Term over) {
+        String id = Bytes.digest(over.canonical() + unnestSignature);
+        for (HistoryCall known : historyCalls) {
+            if (known.id().equals(id)) {
+                return known.slot();
+            }
+        }
+        Term call = over.arguments().getFirst();
+        HistoryFunction function = requireNonNull(HistoryFunction.of(call));
+        int depth = function.depth(call);
+        List<Evaluator<InputRow>> arguments = compileAll(call.arguments());
+        List<Evaluator<InputRow>> keys =
+                compileAll(over.arguments().subList(1, over.arguments().size()));
+        int slot = arrays.size() + historyCalls.size();
+        historyCalls.add(
+                new HistoryCall(
+                        id,
+                        slot,
+                        function,
+                        arguments.getFirst(),
+                        depth,
+                        arguments.size() == 3 ? arguments.getLast() : _ -> null,
+                        keys));
+        return slot;
+    }
+
+    private Evaluator<InputRow> recordFunction(Term term) {
+        String header = PUBLISHER_HEADERS.get(term.name());
+        if (header != null) {
+            Functions.requireArguments(term, 0, 0);
+            needsPublisher = true;
+            return row -> row.header(header);
+        }
+        if (term.name().equals("payload_bytes")) {
+            Functions.requireArguments(term, 0, 0);
+            return row -> Bytes.array(row.record().value());
         }
         Functions.requireArguments(term, 1, 1);
         Evaluator<InputRow> argument = compile(term.arguments().getFirst());

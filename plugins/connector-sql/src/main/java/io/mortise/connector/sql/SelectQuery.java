@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
-/** A compiled query without windows. */
+import java.util.List;
+
+/** A query that has one result for each row. */
 record SelectQuery(
-        PayloadFields fields,
-        Evaluator<InputRow> where,
+        InputPlan input,
+        List<String> tables,
         Projection<InputRow> projection,
-        CopiedFields copied) {}
+        CopiedFields copied,
+        boolean filters)
+        implements Query {}

@@ -3,6 +3,7 @@
 package io.mortise.connector.sql;
 
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +19,15 @@ record SqlText(String setting, String text) {
 
     /** Backslashes have no meaning in SQL, but JSqlParser lets some of them escape a quote. */
     private static final char BACKSLASH_SUBSTITUTE = '\3';
+
+    private static final Map<String, String> ALTERNATIVES =
+            Map.of(
+                    "//",
+                    "; use div()",
+                    "&",
+                    "; use bitand()",
+                    "~",
+                    "; use regexp_matches() or topic_matches()");
 
     private static final Pattern LEXEME =
             Pattern.compile(
@@ -48,7 +58,9 @@ record SqlText(String setting, String text) {
                 boolean opens = Set.of("'", "\"", "/*").contains(lexeme.group());
                 throw invalid(
                         lexeme.start(),
-                        lexeme.group() + (opens ? " is not closed" : " is not supported"));
+                        lexeme.group()
+                                + (opens ? " is not closed" : " is not supported")
+                                + ALTERNATIVES.getOrDefault(lexeme.group(), ""));
             } else if (lexeme.group("space") != null) {
                 Arrays.fill(masked, lexeme.start(), lexeme.end(), ' ');
             } else if (lexeme.group("name") != null) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +25,9 @@ record Term(
         int offset) {
     /** The operator that selects a field of an object or an element of an array. */
     static final String ELEMENT = "[]";
+
+    /** The operator whose operands are a {@link HistoryFunction} and its PARTITION BY. */
+    static final String OVER = "over";
 
     enum Kind {
         LITERAL,
@@ -53,6 +57,18 @@ record Term(
                             .map(Term::canonical)
                             .collect(Collectors.joining(",", name + "(", ")"));
         };
+    }
+
+    /** Converts a string literal, and refuses any other term or a text that the parser rejects. */
+    <T> T constant(String subject, Function<String, T> parser) {
+        if (!(value instanceof String text)) {
+            throw invalid(subject + " must be a string in single quotes");
+        }
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     InvalidQueryException invalid(String problem) {

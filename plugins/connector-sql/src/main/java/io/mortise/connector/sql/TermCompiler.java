@@ -16,6 +16,12 @@ import java.util.function.UnaryOperator;
  * @param <R> the kind of row
  */
 abstract class TermCompiler<R> {
+    private final Tables tables;
+
+    TermCompiler(Tables tables) {
+        this.tables = tables;
+    }
+
     /**
      * Returns the evaluator of a term that is read directly from the row, or null for any other
      * term.
@@ -27,14 +33,14 @@ abstract class TermCompiler<R> {
         if (resolved != null) {
             return resolved;
         }
+        if (term.is(Term.Kind.FUNCTION, "lookup")) {
+            return tables.lookup(term).compile(term, compileAll(term.arguments()));
+        }
         if (term.kind() == Term.Kind.FUNCTION) {
             // An unknown aggregate would otherwise be reported as a fault of its argument.
             Functions.requireKnown(term);
         }
-        List<Evaluator<R>> arguments = new ArrayList<>();
-        for (Term argument : term.arguments()) {
-            arguments.add(compile(argument));
-        }
+        List<Evaluator<R>> arguments = compileAll(term.arguments());
         Object value = term.value();
         return switch (term.kind()) {
             case LITERAL -> _ -> value;
@@ -47,6 +53,14 @@ abstract class TermCompiler<R> {
             case FUNCTION -> Functions.compile(term, arguments);
             case OPERATOR -> operator(term, arguments);
         };
+    }
+
+    final List<Evaluator<R>> compileAll(List<Term> terms) {
+        List<Evaluator<R>> compiled = new ArrayList<>();
+        for (Term term : terms) {
+            compiled.add(compile(term));
+        }
+        return compiled;
     }
 
     private Evaluator<R> operator(Term term, List<Evaluator<R>> operands) {

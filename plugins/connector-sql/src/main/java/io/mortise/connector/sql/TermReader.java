@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
+import net.sf.jsqlparser.expression.AnalyticExpression;
+import net.sf.jsqlparser.expression.AnalyticType;
 import net.sf.jsqlparser.expression.ArrayExpression;
 import net.sf.jsqlparser.expression.BinaryExpression;
 import net.sf.jsqlparser.expression.BooleanValue;
@@ -36,10 +38,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts JSqlParser's expressions to terms, and refuses all kinds that are not listed here. */
 final class TermReader {
+    /** Ends the refusal of a construct that needs a full stream processor. */
+    static final String USE_FLINK =
+            ". For joins of streams and for top-N, run Apache Flink on the Kafka port";
+
     private static final int MAX_DEPTH = 200;
     private static final int MAX_QUOTED_CHARACTERS = 60;
     private static final Set<String> BINARY =
@@ -87,7 +96,7 @@ final class TermReader {
             case DoubleValue it when Double.isFinite(it.getValue()) -> literal(it.getValue());
             case StringValue it when it.getPrefix() == null ->
                     literal(SqlText.unmask(it.getValue().replace("''", "'")));
-            case Column it -> column(it);
+            case Column it -> column(null, it);
             case RowGetExpression it -> field(read(it.getExpression()), it.getColumnName());
             case ArrayExpression it when it.getIndexExpression() != null ->
                     operator(Term.ELEMENT, it.getObjExpression(), it.getIndexExpression());
@@ -121,12 +130,14 @@ final class TermReader {
             case CastExpression it when it.getFormat() == null && it.getColDataType() != null ->
                     cast(it);
             case Function it -> call(it);
+            case AnalyticExpression it -> analytic(it);
             case BinaryExpression it -> binary(it);
             default -> throw unsupported(expression);
         };
     }
 
-    private Term column(Column column) {
+    /** Reads a path that begins with a column, or that follows an expression. */
+    private Term column(@Nullable Term parent, Column column) {
         List<String> names = new ArrayList<>();
         if (column.getTable() != null) {
             names.addAll(column.getTable().getNameParts().reversed());
@@ -136,14 +147,10 @@ final class TermReader {
         if (names.contains(null)) {
             throw unsupported(column);
         }
-        var term =
-                new Term(
-                        Term.Kind.COLUMN,
-                        SqlText.name(names.getFirst()),
-                        null,
-                        List.of(),
-                        source,
-                        lastOffset);
+        Term term =
+                parent == null
+                        ? column(SqlText.name(names.getFirst()))
+                        : field(parent, names.getFirst());
         for (String name : names.subList(1, names.size())) {
             term = field(term, name);
         }
@@ -155,6 +162,10 @@ final class TermReader {
             throw unsupported(column);
         }
         return operator(Term.ELEMENT, List.of(term, read(indexes.getFirst())));
+    }
+
+    private Term column(String name) {
+        return new Term(Term.Kind.COLUMN, name, null, List.of(), source, lastOffset);
     }
 
     private Term field(Term object, String identifier) {
@@ -250,27 +261,90 @@ final class TermReader {
     }
 
     private Term call(Function call) {
-        String name = String.valueOf(call.getName()).toLowerCase(Locale.ROOT);
-        ExpressionList<?> parameters =
-                call.getParameters() == null
-                        ? new ExpressionList<Expression>()
-                        : call.getParameters();
-        boolean countsRows =
-                name.equals("count")
-                        && parameters.size() == 1
-                        && parameters.getFirst() instanceof AllColumns;
-        Term term = function(name, countsRows ? List.of(new LongValue(1)) : parameters);
-        // Any modifier, such as DISTINCT or ORDER BY, shows in the text.
-        if (!call.toString()
-                .equals(call.getName() + "(" + (countsRows ? "*" : parameters.toString()) + ")")) {
+        List<? extends Expression> parameters =
+                call.getParameters() == null ? List.of() : call.getParameters();
+        Term term = function(String.valueOf(call.getName()), parameters);
+        Column path = call.getAttribute() instanceof Column column ? column : null;
+        requireText(
+                call,
+                call.getName() + "(" + text(parameters) + ")" + (path == null ? "" : "." + path));
+        if (HistoryFunction.of(term) != null) {
+            term = operator(Term.OVER, List.of(term, column("key")));
+        }
+        return path == null ? term : column(term, path);
+    }
+
+    /** Reads a call with FILTER or OVER. */
+    private Term analytic(AnalyticExpression call) {
+        List<Expression> parameters =
+                Stream.of(call.getExpression(), call.getOffset(), call.getDefaultValue())
+                        .filter(Objects::nonNull)
+                        .toList();
+        Term term = function(call.getName(), parameters);
+        String head = call.getName() + "(" + text(parameters) + ")";
+        if (call.getType() == AnalyticType.FILTER_ONLY && Aggregate.of(term) != null) {
+            requireText(call, head + "FILTER (WHERE " + call.getFilterExpression() + ")");
+            Functions.requireArguments(term, 1, 1);
+            // All aggregates ignore NULL, so CASE has the effect of the filter.
+            return term.withArguments(
+                    List.of(
+                            operator(
+                                    "case",
+                                    List.of(
+                                            literal(true),
+                                            read(call.getFilterExpression()),
+                                            term.arguments().getFirst(),
+                                            literal(null)))));
+        }
+        if (HistoryFunction.of(term) == null) {
+            throw term.invalid(
+                    "only lag, latest and changed take OVER, and only aggregates take FILTER"
+                            + USE_FLINK);
+        }
+        if (call.getOrderByElements() != null && !call.getOrderByElements().isEmpty()) {
+            throw term.invalid("OVER takes no ORDER BY: records are in the order of the log");
+        }
+        List<? extends Expression> keys =
+                call.getPartitionExpressionList() == null
+                        ? List.of()
+                        : call.getPartitionExpressionList();
+        requireText(
+                call, head + "OVER (" + (keys.isEmpty() ? "" : "PARTITION BY " + text(keys)) + ")");
+        List<Term> operands = readAll(keys);
+        operands.addFirst(term);
+        return operator(Term.OVER, operands);
+    }
+
+    /**
+     * Refuses a call with any modifier, such as DISTINCT or IGNORE NULLS, which shows in its text.
+     */
+    private void requireText(Expression call, String understood) {
+        if (!call.toString().replace(" ", "").equals(understood.replace(" ", ""))) {
             throw unsupported(call);
         }
-        return term;
+    }
+
+    private static String text(List<? extends Expression> expressions) {
+        String text =
+                expressions.stream()
+                        .map(it -> it instanceof AllColumns ? "*" : it.toString())
+                        .collect(Collectors.joining(","));
+        return expressions instanceof ParenthesedExpressionList ? "(" + text + ")" : text;
     }
 
     private Term function(String name, List<? extends Expression> arguments) {
         int offset = lastOffset;
-        return new Term(Term.Kind.FUNCTION, name, null, readAll(arguments), source, offset);
+        boolean countsRows =
+                name.equalsIgnoreCase("count")
+                        && arguments.size() == 1
+                        && arguments.getFirst() instanceof AllColumns;
+        return new Term(
+                Term.Kind.FUNCTION,
+                name.toLowerCase(Locale.ROOT),
+                null,
+                countsRows ? List.of(literal(1L)) : readAll(arguments),
+                source,
+                offset);
     }
 
     private Term negated(boolean not, Term term) {

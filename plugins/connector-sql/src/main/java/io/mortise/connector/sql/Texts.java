@@ -4,9 +4,13 @@ package io.mortise.connector.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.broker.AddressFilter;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntUnaryOperator;
 
 /** Operations on strings. Positions and lengths count code points. */
@@ -138,6 +142,47 @@ final class Texts {
             start = end + separator.length();
         }
         return null;
+    }
+
+    static List<String> split(String text, String separator) {
+        if (separator.isEmpty()) {
+            Values.requireElements(text.length());
+            return text.isEmpty()
+                    ? List.of("")
+                    : text.codePoints().mapToObj(Character::toString).toList();
+        }
+        Values.requireElements(occurrences(text, separator) + 1);
+        List<String> parts = new ArrayList<>();
+        int start = 0;
+        for (int end = text.indexOf(separator); end >= 0; end = text.indexOf(separator, start)) {
+            parts.add(text.substring(start, end));
+            start = end + separator.length();
+        }
+        parts.add(text.substring(start));
+        return parts;
+    }
+
+    /** Returns true if an MQTT topic filter matches a topic (MQTT 5.0, 4.7). */
+    static boolean matchesFilter(String topic, String filter) {
+        String fault = AddressFilter.fault(filter);
+        if (fault != null) {
+            throw new IllegalArgumentException(fault);
+        }
+        if (topic.startsWith("$") && !filter.startsWith("$")) {
+            return false;
+        }
+        List<String> levels = split(topic, "/");
+        List<String> wanted = split(filter, "/");
+        for (int i = 0; i < wanted.size(); i++) {
+            if (wanted.get(i).equals("#")) {
+                return true;
+            }
+            if (i == levels.size()
+                    || !(wanted.get(i).equals("+") || wanted.get(i).equals(levels.get(i)))) {
+                return false;
+            }
+        }
+        return levels.size() == wanted.size();
     }
 
     private static long occurrences(String text, String part) {

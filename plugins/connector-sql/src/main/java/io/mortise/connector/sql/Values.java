@@ -13,7 +13,35 @@ import java.util.Map;
  * VerbatimNumber}. A value of the wrong type causes an {@link IllegalArgumentException}.
  */
 final class Values {
+    /** The limit on the values that a query reads from one JSON text, or puts into one array. */
+    static final int MAX_ELEMENTS = 200_000;
+
     private Values() {}
+
+    static void requireElements(long count) {
+        if (count > MAX_ELEMENTS) {
+            throw new IllegalArgumentException(
+                    "an array has more than " + MAX_ELEMENTS + " elements");
+        }
+    }
+
+    /**
+     * Returns true if a value's type takes precedence over that of an earlier one in the same
+     * series. Numbers come before booleans, and both before strings, since devices report faults as
+     * text.
+     */
+    static boolean outranks(@Nullable Object value, @Nullable Object earlier) {
+        return earlier != null && rank(value) > rank(earlier);
+    }
+
+    private static int rank(@Nullable Object value) {
+        return switch (value) {
+            case Number _ -> 3;
+            case Boolean _ -> 2;
+            case String _ -> 1;
+            case null, default -> 0;
+        };
+    }
 
     static String type(@Nullable Object value) {
         return switch (value) {

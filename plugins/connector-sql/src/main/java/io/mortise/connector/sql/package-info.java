@@ -5,7 +5,8 @@
  *
  * <p>{@code QueryParser} and {@code TermReader} are the only users of JSqlParser, and reduce its
  * tree to {@code Term}s. {@code QueryPlanner} compiles those into {@code Evaluator}s, which {@code
- * SelectTask} or {@code WindowTask} runs. {@code DuckDbComparisonTest} checks the results.
+ * QueryTask} runs with one of three {@code Operator}s (docs/internals/sql.md). {@code
+ * DuckDbComparisonTest} checks the results.
  */
 @NullMarked
 package io.mortise.connector.sql;

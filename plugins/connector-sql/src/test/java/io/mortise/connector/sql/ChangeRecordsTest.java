@@ -33,7 +33,7 @@ class ChangeRecordsTest {
                         null,
                         value,
                         List.of(new Header(FieldTypes.HEADER, types)));
-        new SelectTask(run).put(List.of(record), _ -> {});
+        run.put(record);
         return run.commit().records().getFirst();
     }
 

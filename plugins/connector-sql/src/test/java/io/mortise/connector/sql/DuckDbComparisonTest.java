@@ -4,23 +4,32 @@ package io.mortise.connector.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.Seeds;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +43,13 @@ class DuckDbComparisonTest {
     private static final int MESSAGES = 60;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    private static final String AGGREGATES =
+            "count(*) AS c, count(#T) AS k, sum(#X) AS s, avg(#X) AS a, min(#T) AS lo, max(#N) AS"
+                + " hi, sum(#X) FILTER (WHERE #B) AS part, round(stddev(payload.mixed), 9) AS dev,"
+                + " round(stddev_pop(payload.i), 9) AS pop, first(payload.s) AS f, last(payload.s)"
+                + " AS l";
+    private static final String GRACE = "window.grace.ms=500";
+
     private final Random random = new Random(SEED);
     private final QueryGenerator generator = new QueryGenerator(random);
     private final List<String> messages =
@@ -46,10 +62,12 @@ class DuckDbComparisonTest {
         try (Connection database = DriverManager.getConnection("jdbc:duckdb:")) {
             load(database);
             for (int i = 0; i < QUERIES; i++) {
-                if (i % 4 == 0) {
-                    compareWindows(database);
-                } else {
-                    compareSelection(database);
+                switch (i % 10) {
+                    case 0, 1 -> compareWindows(database);
+                    case 2 -> compareSessions(database);
+                    case 3 -> compareHistories(database);
+                    case 4 -> compareRunning(database);
+                    default -> compareSelection(database);
                 }
             }
         }
@@ -82,7 +100,10 @@ class DuckDbComparisonTest {
                         "SELECT #I AS i, #N AS n, #T AS s, #B AS b, ln(abs(#N) + 2) + log10(abs(#I)"
                                 + " + 1) + exp(payload.mixed) AS e FROM input WHERE #B",
                         random.nextInt(1, 4));
-        compare(sql, results(sql), expected(database, sql + " ORDER BY rowid"));
+        compare(
+                sql,
+                rows(run(sql, Collections.nCopies(MESSAGES, 0)).values("out")),
+                expected(database, sql + " ORDER BY rowid"));
     }
 
     private void compareWindows(Connection database) throws Exception {
@@ -90,24 +111,118 @@ class DuckDbComparisonTest {
         int advance = random.nextBoolean() ? size : 100 * random.nextInt(2, 6);
         String sql =
                 generator.expand(
-                        "SELECT window_start, #G AS g, count(*) AS c, count(#T) AS k, sum(#X) AS s,"
-                            + " avg(#X) AS a, min(#T) AS lo, max(#N) AS hi, last(payload.s) AS l"
-                            + " FROM input WHERE #B GROUP BY window_start, g HAVING count(*) > 1 OR"
-                            + " max(#I) #C #P",
+                        "SELECT window_start, #G AS g, "
+                                + AGGREGATES
+                                + " FROM input"
+                                + source()
+                                + " WHERE #B GROUP BY window_start, g HAVING count(*) > 1 OR"
+                                + " max(#I) #C #P",
                         2);
         String joined =
-                sql.replace("last(payload.s)", "arg_max(payload.s, t)")
-                        .replace(
-                                "FROM input",
-                                "FROM input JOIN range(0, 20000, %d) w(window_start) ON t >= window_start AND t < window_start + %d"
-                                        .formatted(advance, size));
-        List<JsonNode> actual =
-                results(
-                        sql,
-                        "window.size.ms=" + size,
-                        "window.advance.ms=" + advance,
-                        "window.grace.ms=500");
-        List<JsonNode> expected = expected(database, joined);
+                sql.replace(
+                        "FROM input",
+                        "FROM input JOIN range(0, 20000, %d) w(window_start) ON t >= window_start AND t < window_start + %d"
+                                .formatted(advance, size));
+        compareGroups(
+                database,
+                joined,
+                rows(
+                        run(
+                                        sql,
+                                        skewed(),
+                                        "window.size.ms=" + size,
+                                        "window.advance.ms=" + advance,
+                                        GRACE)
+                                .values("out")));
+    }
+
+    /** Sometimes adds an UNNEST, which repeats or drops messages. */
+    private String source() {
+        return random.nextInt(3) == 0 ? " CROSS JOIN UNNEST(payload.list) AS item" : "";
+    }
+
+    private void compareSessions(Connection database) throws Exception {
+        int gap = 100 * random.nextInt(1, 15);
+        String columns = generator.expand(AGGREGATES, 1);
+        String group = generator.expand("#G", 0);
+        String from = " FROM input" + source() + generator.expand(" WHERE #B", 1);
+        String reference =
+                """
+                WITH marked AS (SELECT *, %s AS g, t - lag(t) OVER (PARTITION BY g ORDER BY t) AS pause %s),
+                numbered AS (SELECT *, count(*) FILTER (WHERE pause >= %d) OVER (PARTITION BY g ORDER BY t) AS n FROM marked)
+                SELECT min(t) AS window_start, max(t) + %d AS window_end, g, %s FROM numbered GROUP BY g, n
+                """
+                        .formatted(group, from, gap, gap, columns);
+        String sql =
+                "SELECT window_start, window_end, "
+                        + group
+                        + " AS g, "
+                        + columns
+                        + from
+                        + " GROUP BY g";
+        compareGroups(
+                database,
+                reference,
+                rows(run(sql, skewed(), "window.gap.ms=" + gap, GRACE).values("out")));
+    }
+
+    /** The messages of one key share a partition, as they do in the broker. */
+    private void compareHistories(Connection database) throws Exception {
+        String value = generator.expand(random.nextBoolean() ? "#N" : "#T", 1);
+        String where = generator.expand(" (#B) OR c", 1);
+        String lags =
+                generator.expand(
+                        "lag(#N) OVER w AS a, CASE WHEN #B THEN lag(#I, 3, -9) OVER w END AS b", 1);
+        String sql =
+                "SELECT timestamp AS g, %s, latest(%s) OVER w AS l, changed(%s) OVER w AS c FROM input WHERE %s"
+                        .formatted(lags, value, value, where)
+                        .replace("OVER w", "OVER (PARTITION BY payload.big)");
+        String reference =
+                """
+                SELECT t AS g, %s, last_value(%s IGNORE NULLS) OVER w AS l,
+                  row_number() OVER w = 1 OR (%s) IS DISTINCT FROM lag(%s) OVER w AS c
+                FROM input WINDOW w AS (PARTITION BY payload.big ORDER BY rowid) QUALIFY %s
+                """
+                        .formatted(lags, value, value, value, where);
+        Map<String, Integer> byKey = new HashMap<>();
+        List<Integer> partitions = new ArrayList<>(skewed());
+        for (int i = 0; i < MESSAGES; i++) {
+            int proposed = partitions.get(i);
+            partitions.set(
+                    i,
+                    byKey.computeIfAbsent(
+                            MAPPER.readTree(messages.get(i)).path("big").asText(""),
+                            _ -> proposed));
+        }
+        compareGroups(database, reference, rows(run(sql, partitions).values("out")));
+    }
+
+    /** Compares what compaction would leave of the output. */
+    private void compareRunning(Connection database) throws Exception {
+        String sql =
+                generator.expand(
+                        "SELECT #G AS g, "
+                                + AGGREGATES
+                                + " FROM input"
+                                + source()
+                                + " WHERE #B GROUP BY g HAVING count(*) % 3 > 0",
+                        1);
+        Map<String, String> table = new HashMap<>();
+        for (SourceRecord result : run(sql, skewed(), "output.key=json_array(g)").records()) {
+            table.compute(
+                    Texts.decode(result.key(), "key"),
+                    (_, _) -> Texts.decode(result.value(), "value"));
+        }
+        compareGroups(database, sql, rows(table.values()));
+    }
+
+    private void compareGroups(Connection database, String reference, List<JsonNode> actual) {
+        List<JsonNode> expected =
+                expected(
+                        database,
+                        reference
+                                .replace("last(payload.s)", "arg_max(payload.s, t)")
+                                .replace("first(payload.s)", "arg_min(payload.s, t)"));
         Comparator<JsonNode> order =
                 Comparator.comparing(
                         row ->
@@ -116,25 +231,53 @@ class DuckDbComparisonTest {
                                         + row.path("g").toString().replaceAll("\\.0$", ""));
         actual.sort(order);
         expected.sort(order);
-        compare(joined, actual, expected);
+        compare(reference, actual, expected);
     }
 
-    /** Runs a query, which restarts from its stored state at random. */
-    private List<JsonNode> results(String sql, String... settings) throws Exception {
-        assertThat(new QueryConnector().validate(QueryRun.settingsOf(sql, settings)))
-                .as(sql)
-                .isEmpty();
-        var run = new QueryRun(sql, settings);
-        for (int i = 0; i < MESSAGES; i++) {
-            if (random.nextInt(8) == 0) {
-                run.commit().put(time(i), messages.get(i));
-                run.restart();
+    /**
+     * Returns a partition for each message. Of 1 to 8 partitions, the higher ones get few or none.
+     */
+    private List<Integer> skewed() {
+        int count = random.nextInt(1, 9);
+        return Stream.generate(() -> (int) (count * Math.pow(random.nextDouble(), 3)))
+                .limit(MESSAGES)
+                .toList();
+    }
+
+    /**
+     * Runs a query that reads its partitions in bursts, and restarts from its stored state at
+     * random. A further partition may stay empty.
+     */
+    private QueryRun run(String sql, List<Integer> partitions, String... settings)
+            throws Exception {
+        int count = Math.min(8, Collections.max(partitions) + random.nextInt(1, 3));
+        var run = new QueryRun(sql, settings).partitions(count);
+        List<Integer> unread = new ArrayList<>(IntStream.range(0, MESSAGES).boxed().toList());
+        while (!unread.isEmpty()) {
+            int partition = random.nextInt(count);
+            List<Integer> burst =
+                    unread.stream()
+                            .filter(it -> partitions.get(it) == partition)
+                            .limit(random.nextInt(12))
+                            .toList();
+            for (int i : burst) {
+                byte[] message = messages.get(i).getBytes(UTF_8);
+                if (random.nextInt(8) == 0) {
+                    run.commit().put(partition, i, time(i), message);
+                    run.restart();
+                }
+                run.put(partition, i, time(i), message);
             }
-            run.put(time(i), messages.get(i));
+            unread.removeAll(burst);
         }
         assertThat(run.rejections()).as(sql).isEmpty();
+        assertThat(run.idle(2_000, true).increments()).as(sql).isEmpty();
+        return run;
+    }
+
+    private static List<JsonNode> rows(Collection<String> values) throws IOException {
         List<JsonNode> rows = new ArrayList<>();
-        for (String value : run.end().values("out")) {
+        for (String value : values) {
             rows.add(MAPPER.readTree(value));
         }
         return rows;

@@ -90,7 +90,7 @@ class PartitionedWindowTest {
 
     @Test
     void windowsOfRelease070ContinueInTheSameFormat() throws Exception {
-        var run = new QueryRun(COUNT, SIZE).partitions(2);
+        var run = new QueryRun(COUNT, SIZE).partitions(2).olderNodes(true);
         run.restore(Map.of("watermark", "12000", "10000[]", "[null,7]"));
         put(run, 0, 25_000);
         put(run, 1, 9_999);

@@ -32,28 +32,33 @@ final class QueryGenerator {
     private static final Map<String, String> LEAVES =
             Map.of(
                     "I",
-                            "payload.i;payload.i;payload.o.j;payload.list[#P];array_length(payload.list);#P;CAST(NULL"
-                                + " AS BIGINT);TRY_CAST(payload.digits AS BIGINT);CAST(payload.d AS"
-                                + " BIGINT);(payload.big % 10)",
+                    "payload.i;payload.i;payload.o.j;payload.list[#P];array_length(payload.list);#P;CAST(NULL"
+                        + " AS BIGINT);TRY_CAST(payload.digits AS BIGINT);CAST(payload.d AS"
+                        + " BIGINT);(payload.big % 10)",
                     "N",
-                            "payload.d;payload.d;payload.mixed;payload.mixed;#I;2.5e0;1e-1;TRY_CAST(payload.digits"
-                                + " AS DOUBLE)",
+                    "payload.d;payload.d;payload.mixed;payload.mixed;#I;2.5e0;1e-1;TRY_CAST(payload.digits"
+                        + " AS DOUBLE)",
                     "T",
-                            "payload.s;payload.s;payload.名前;payload.o.\"a.b\";payload['s'];'a';'';'/';'😀';'it''s';'\\';'é';CAST(payload.big"
-                                + " AS VARCHAR);CAST(payload.d * 1e0 AS VARCHAR)",
+                    "payload.s;payload.s;payload.名前;payload.o.\"a.b\";payload['s'];'a';'';'/';'😀';'it''s';'\\';'é';CAST(payload.big"
+                        + " AS VARCHAR);CAST(payload.d * 1e0 AS VARCHAR)",
                     "B",
-                            "payload.b;payload.b;TRUE;FALSE;(payload.big #C"
-                                    + " 9007199254740993);(payload.i #C"
-                                    + " payload.mixed);TRY_CAST(payload.digits AS BOOLEAN)",
-                    "P", "0;1;1;2;3;7;-1;-2",
-                    "C", "=;<>;!=;<;<=;>;>=",
+                    "payload.b;payload.b;TRUE;FALSE;(payload.big #C"
+                            + " 9007199254740993);(payload.i #C"
+                            + " payload.mixed);TRY_CAST(payload.digits AS BOOLEAN)",
+                    "P",
+                    "0;1;1;2;3;7;-1;-2",
+                    "R",
+                    "'(a)';'(?i)^(a)';'(.)/';'(\\pL+)';'(b*)';'([^a]{2,3})$'",
+                    "C",
+                    "=;<>;!=;<;<=;>;>=",
                     "L",
-                            "'%';'a%';'%a%';'_';'_a_';'%/_';'%_%b%';'gr%E';'пр%';'%\\%';'%!%'"
-                                    + " ESCAPE '!';payload.s",
+                    "'%';'a%';'%a%';'_';'_a_';'%/_';'%_%b%';'gr%E';'пр%';'%\\%';'%!%'"
+                            + " ESCAPE '!';payload.s",
                     "G",
-                            "payload.b;payload.mixed;payload.s;payload.i %"
-                                    + " 3;length(payload.名前);payload.big",
-                    "X", "payload.i;payload.mixed;payload.mixed * payload.i;payload.big");
+                    "payload.b;payload.mixed;payload.s;payload.i %"
+                            + " 3;length(payload.名前);payload.big",
+                    "X",
+                    "payload.i;payload.mixed;payload.mixed * payload.i;payload.big");
 
     private static final Map<String, String> BRANCHES =
             Map.of(
@@ -70,20 +75,22 @@ final class QueryGenerator {
                                 + " #N);coalesce(#N, #N);CASE WHEN #B THEN #N ELSE #N END;CAST(#I"
                                 + " AS DOUBLE)",
                     "T",
-                            "#T || #T;#T ||"
+                            "regexp_extract(#T, #R, 1);regexp_replace(#T, #R,"
+                                + " '<\\1>');regexp_replace(#T, #R, '-', 'g');string_split(#T,"
+                                + " '/')[#P];#T || #T;#T ||"
                                 + " (#I);lower(#T);upper(#T);trim(#T);ltrim(#T);rtrim(#T);substring(#T,"
                                 + " #P);substring(#T, abs(#P), abs(#P));left(#T, #P);right(#T,"
                                 + " #P);replace(#T, #T, #T);split_part(#T, #T, #P);concat(#T, #I,"
                                 + " (#B));coalesce(#T, #T);nullif(#T, #T);greatest(#T, #T);CASE"
                                 + " WHEN #B THEN #T END",
                     "B",
-                            "#B AND #B;#B OR #B;#B OR #B AND #B;NOT (#B);NOT #N #C #N;(#B);#N #C"
-                                + " #N;#I #C #N;#T #C #T;(#B) #C (#B);#N IS NULL;#T IS NOT"
-                                + " NULL;(#B) IS TRUE;(#B) IS NOT FALSE;#N IS DISTINCT FROM #N;#T"
-                                + " IS NOT DISTINCT FROM #T;#N BETWEEN #N AND #N;#T NOT BETWEEN #T"
-                                + " AND #T;#I IN (#I, #N, 1);#T NOT IN (#T, 'a');#I NOT IN (1,"
-                                + " NULL);#T LIKE #L;#T NOT LIKE #L;#T ILIKE #L;contains(#T,"
-                                + " #T);starts_with(#T, #T);ends_with(#T, #T)");
+                            "regexp_matches(#T, #R);#B AND #B;#B OR #B;#B OR #B AND #B;NOT (#B);NOT"
+                                + " #N #C #N;(#B);#N #C #N;#I #C #N;#T #C #T;(#B) #C (#B);#N IS"
+                                + " NULL;#T IS NOT NULL;(#B) IS TRUE;(#B) IS NOT FALSE;#N IS"
+                                + " DISTINCT FROM #N;#T IS NOT DISTINCT FROM #T;#N BETWEEN #N AND"
+                                + " #N;#T NOT BETWEEN #T AND #T;#I IN (#I, #N, 1);#T NOT IN (#T,"
+                                + " 'a');#I NOT IN (1, NULL);#T LIKE #L;#T NOT LIKE #L;#T ILIKE"
+                                + " #L;contains(#T, #T);starts_with(#T, #T);ends_with(#T, #T)");
 
     private final Random random;
 

@@ -33,6 +33,8 @@ final class QueryRun implements TaskContext, Output {
     private final FakeClock clock = new FakeClock();
     private final Settings settings;
     private final SinkTask task;
+    private final List<String> outputs;
+    private final Map<String, byte[]> table = new HashMap<>();
     private final List<SourceRecord> pending = new ArrayList<>();
     private final List<SourceRecord> committed = new ArrayList<>();
     private final List<String> rejections = new ArrayList<>();
@@ -41,6 +43,7 @@ final class QueryRun implements TaskContext, Output {
     private Map<String, String> state = Map.of();
     private List<SinkPartition> partitions = List.of(new SinkPartition("factory", 2));
     private List<SinkPartition> preferred = List.of();
+    private int featureLevel = Integer.MAX_VALUE;
     private boolean caughtUp;
     private boolean ended;
 
@@ -48,10 +51,9 @@ final class QueryRun implements TaskContext, Output {
     QueryRun(String sql, String... more) throws Exception {
         clock.jumpWallMillis(1_000_000 - clock.wallMillis());
         settings = settingsOf(sql, more);
-        task =
-                QuerySettings.isWindowed(settings)
-                        ? new WindowTask(this, clock)
-                        : new SelectTask(this);
+        assertThat(new QueryConnector().validate(settings)).as(sql).isEmpty();
+        task = new QueryTask(this, clock);
+        outputs = new QueryConnector().outputs(settings);
         restart();
     }
 
@@ -86,7 +88,59 @@ final class QueryRun implements TaskContext, Output {
                         "line1/temp".getBytes(UTF_8),
                         value,
                         List.of(new Header("unit", "°C".getBytes(UTF_8))));
+        put(record);
+    }
+
+    void put(SinkRecord record) throws Exception {
         task.put(List.of(record), rejected -> rejected.forEach(it -> rejections.add(it.why())));
+    }
+
+    /** Puts messages that have the same timestamp, and commits. */
+    QueryRun send(long timestampMillis, String... messages) throws Exception {
+        for (String message : messages) {
+            put(timestampMillis, message);
+        }
+        return commit();
+    }
+
+    /**
+     * Restarts the task in a cluster that still has nodes of release 0.7.0, or has none any more.
+     */
+    QueryRun olderNodes(boolean present) throws Exception {
+        featureLevel = present ? 8 : Integer.MAX_VALUE;
+        restart();
+        return this;
+    }
+
+    /** Returns true if the broker would let an edited query start with this state. */
+    boolean allowsEdit(String sql, String... more) {
+        var connector = new QueryConnector();
+        Settings edited = settingsOf(sql, more);
+        return connector.stateSignature(edited).equals(connector.stateSignature(settings))
+                || connector.acceptsState(edited, state);
+    }
+
+    /** Starts an edited query with this state. */
+    QueryRun edit(String sql, String... more) throws Exception {
+        assertThat(allowsEdit(sql, more)).isTrue();
+        var edited = new QueryRun(sql, more);
+        edited.restore(state);
+        return edited.commit();
+    }
+
+    void putRow(String key, String value) {
+        table.put(new QueryConnector().tableKey(key.getBytes(UTF_8)), value.getBytes(UTF_8));
+    }
+
+    @Override
+    public byte @Nullable [] lookup(String name, String key) {
+        assertThat(new QueryConnector().tables(settings)).contains(name);
+        return table.get(key);
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
     }
 
     QueryRun commit() throws Exception {
@@ -158,6 +212,14 @@ final class QueryRun implements TaskContext, Output {
                 .toList();
     }
 
+    /** Returns the key and the value of each result. */
+    List<String> keyedResults() {
+        return committed.stream()
+                .filter(it -> it.topic().equals("out"))
+                .map(it -> Texts.decode(it.key(), "key") + " " + Texts.decode(it.value(), "value"))
+                .toList();
+    }
+
     List<String> rejections() {
         return rejections;
     }
@@ -174,7 +236,7 @@ final class QueryRun implements TaskContext, Output {
 
     @Override
     public void emit(SourceRecord record) {
-        assertThat(new QueryConnector().outputs(settings)).contains(record.topic());
+        assertThat(outputs).contains(record.topic());
         pending.add(record);
     }
 

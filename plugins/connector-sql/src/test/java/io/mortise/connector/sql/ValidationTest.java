@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** Tests that unsupported SQL and settings are refused when a query is created. */
@@ -69,9 +70,30 @@ class ValidationTest {
                 "SELECT key, »now() FROM input",
                 "SELECT »abs(1, 2) FROM input",
                 "SELECT »abs(DISTINCT 1) FROM input",
-                "SELECT »lag(key) OVER () FROM input",
-                "SELECT »count(*) FROM input",
-                "SELECT key FROM input GROUP BY »key",
+                "SELECT »lag(key) OVER (ORDER BY key) FROM input",
+                "SELECT »lag(DISTINCT key) OVER () FROM input",
+                "SELECT »lag(key) OVER w FROM input",
+                "SELECT »lag(key) FILTER (WHERE true) OVER () FROM input",
+                "SELECT »sum(1) OVER () FROM input",
+                "SELECT »sum(1) FILTER (WHERE true) OVER () FROM input",
+                "SELECT lag(key, »101) FROM input",
+                "SELECT »window_end, count(*) FROM input",
+                "SELECT »lag(key) FROM input GROUP BY key",
+                "SELECT »unnest(payload) FROM input",
+                "SELECT key FROM input, »UNNEST(payload)",
+                "SELECT key FROM input, UNNEST(»payload) AS key",
+                "SELECT key FROM input, UNNEST(payload) AS t»(x)",
+                "SELECT key FROM input, UNNEST(»lag(payload)) AS x",
+                "SELECT key FROM input LEFT JOIN »UNNEST(payload) AS x ON true",
+                "SELECT key FROM input CROSS JOIN UNNEST(payload) AS x »ON false",
+                "SELECT * EXCLUDE (»payload.a) FROM input",
+                "SELECT lookup(»key, 1) FROM input",
+                "SELECT regexp_matches(key, »key) FROM input",
+                "SELECT regexp_matches(key, »'(?=a)') FROM input",
+                "SELECT regexp_matches(key, »'((a{999}[)]){999}){999}') FROM input",
+                "SELECT format_time(1, »'yyyy-MM-dd') FROM input",
+                "SELECT format_time(1, »'%Q') FROM input",
+                "SELECT date_part('hour', 1, »'Mars/Base') FROM input",
                 "SELECT »1 + 1 FROM input",
                 "SELECT key, »payload.key FROM input",
                 "SELECT »CAST(key AS DATE) AS d FROM input",
@@ -91,7 +113,7 @@ class ValidationTest {
                 "SELECT »payload.a FROM input GROUP BY key",
                 "SELECT sum(»count(*)) FROM input",
                 "SELECT »count(DISTINCT key) FROM input",
-                "SELECT »count(*) FILTER (WHERE true) FROM input",
+                "SELECT »count(DISTINCT key) FILTER (WHERE true) FROM input",
                 "SELECT count(*) FROM input WHERE »sum(1) > 1",
                 "SELECT key FROM input GROUP BY »2",
                 "SELECT key FROM input GROUP BY key »WITH ROLLUP"
@@ -99,6 +121,28 @@ class ValidationTest {
     void refusesInvalidGroupingAtItsPosition(String marked) {
         assertThat(faults(marked.replace("»", ""), WINDOW))
                 .startsWith("sql: line 1, column " + (marked.indexOf('»') + 1) + ": ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM input a JOIN input b ON a.key = b.key",
+                "SELECT key FROM input ORDER BY key LIMIT 3",
+                "SELECT row_number() OVER (PARTITION BY key ORDER BY payload) FROM input",
+                "SELECT * FROM (SELECT key FROM input) WHERE true"
+            })
+    void joinsAndTopNAreReferredToFlink(String sql) {
+        assertThat(faults(sql)).contains("Apache Flink");
+    }
+
+    @Test
+    void theNamesOfFunctionsAndClausesAreNotReserved() {
+        assertThat(
+                        faults(
+                                "SELECT 1 AS exclude, 2 AS unnest, 3 lag, 4 AS client_id, 5 AS"
+                                        + " first FROM input WHERE 2 * exclude + unnest + lag +"
+                                        + " client_id + first > (partition)"))
+                .isEmpty();
     }
 
     @Test
@@ -159,6 +203,17 @@ class ValidationTest {
 
     @Test
     void refusesSettingsThatWouldBeIgnored() {
+        for (String setting :
+                List.of(
+                        "state.ttl.ms=1",
+                        "window.gap.ms=1",
+                        "window.max.ms=1",
+                        "window.reconnect.ms=1",
+                        "window.zone=UTC")) {
+            assertThat(faults(COUNT, WINDOW, setting))
+                    .startsWith(setting.replaceAll("=.*", ": applies only"));
+        }
+        assertThat(faults("SELECT * FROM input", "state.max.bytes=2000000")).contains("has state");
         assertThat(faults("SELECT * FROM input", "late.topic=late"))
                 .startsWith("late.topic: applies only");
         assertThat(faults(COUNT, WINDOW, "failed.topic=f", "errors.tolerance=none"))

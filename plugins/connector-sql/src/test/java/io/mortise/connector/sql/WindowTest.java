@@ -38,7 +38,7 @@ class WindowTest {
         assertThat(run.end().values("out")).containsExactly(sum(10_000, 2, 5), sum(20_000, 2, 10));
         assertThat(run.values("out.late")).containsExactly("16");
         assertThat(run.increments()).containsExactly("late_records");
-        assertThat(run.state()).containsOnlyKeys("watermark");
+        assertThat(run.state()).containsOnlyKeys("watermark", "layout");
     }
 
     @Test
@@ -204,7 +204,7 @@ class WindowTest {
                         "size 10000 advance 10000 time $timestamp groups"
                                 + " level(2),>([]($payload,\"c\"),1) aggregates"
                                 + " avg([]($payload,\"c\")),last($key)");
-        var run = new QueryRun(sql, SIZE);
+        var run = new QueryRun(sql, SIZE).olderNodes(true);
         run.put(12_000, "{\"c\":1.5}");
         assertThat(run.commit().state())
                 .isEqualTo(

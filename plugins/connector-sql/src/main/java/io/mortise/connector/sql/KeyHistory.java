@@ -1,0 +1,128 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.sql;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Evaluates {@code lag}, {@code latest} and {@code changed}. Each call has its own entry for each
+ * key, so an edit of the query keeps the history of the calls that it does not change.
+ */
+final class KeyHistory {
+    /** {@code changed} keeps only the hash of a longer value. */
+    private static final int MAX_COMPARED_CHARACTERS = 32;
+
+    private final List<HistoryCall> calls;
+    private final KeyedEntries entries;
+    private long timeMillis;
+    private boolean discardOutranked;
+    private boolean sawOutranked;
+
+    KeyHistory(List<HistoryCall> calls, KeyedEntries entries) {
+        this.calls = calls;
+        this.entries = entries;
+        for (KeyedEntries.Keyed entry : entries.all()) {
+            if (calls.stream()
+                    .noneMatch(
+                            it ->
+                                    entry.stateKey()
+                                            .startsWith(
+                                                    it.id(), StateKeys.HISTORY_PREFIX.length()))) {
+                entries.remove(entry);
+            }
+        }
+    }
+
+    /**
+     * Begins a record.
+     *
+     * @param discard whether {@code lag} returns its default instead of a value that the current
+     *     one {@link Values#outranks}
+     */
+    void begin(long recordMillis, boolean discard) {
+        timeMillis = recordMillis;
+        discardOutranked = discard;
+        sawOutranked = false;
+    }
+
+    /** Returns true if {@code lag} has found an outranked value since the record began. */
+    boolean sawOutranked() {
+        return sawOutranked;
+    }
+
+    /** Stores the result of every call in a row, and adds the row to the history. */
+    void apply(InputRow row) {
+        for (HistoryCall call : calls) {
+            String key = StateKeys.group(call.keys(), row);
+            StateKeys.checkedSize(key, "the key or PARTITION BY");
+            String stateKey = StateKeys.HISTORY_PREFIX + call.id() + key;
+            KeyedEntries.Keyed entry = entries.get(stateKey);
+            List<@Nullable Object> values =
+                    entry == null || entries.isExpired(entry, timeMillis)
+                            ? new ArrayList<>()
+                            : new ArrayList<>(entry.values());
+            row.setComputed(call.slot(), advance(call, row, values));
+            StateKeys.checkedSize(JsonWriter.text(values.getLast()), "lag or latest");
+            entries.put(stateKey, timeMillis, values);
+        }
+    }
+
+    void expire(long recordMillis) {
+        entries.expire(recordMillis, _ -> {});
+    }
+
+    /** Adds the row's value to the earlier ones, and returns the result of the call. */
+    private @Nullable Object advance(
+            HistoryCall call, InputRow row, List<@Nullable Object> values) {
+        Object current = call.argument().evaluate(row);
+        boolean hasEarlier = values.size() == call.depth();
+        Object earlier = hasEarlier ? values.removeFirst() : null;
+        return switch (call.function()) {
+            case LAG -> {
+                values.add(current);
+                boolean outranked = Values.outranks(current, earlier);
+                sawOutranked |= outranked;
+                yield hasEarlier && !(outranked && discardOutranked)
+                        ? earlier
+                        : call.fallback().evaluate(row);
+            }
+            case LATEST -> {
+                values.add(current == null ? earlier : current);
+                yield values.getLast();
+            }
+            case CHANGED -> {
+                String text = JsonWriter.text(comparable(current));
+                String identity =
+                        text.length() > MAX_COMPARED_CHARACTERS ? Bytes.digest(text) : text;
+                values.add(identity);
+                yield !identity.equals(earlier);
+            }
+        };
+    }
+
+    /**
+     * Returns a value whose text depends neither on the notation of numbers nor on the order of
+     * fields.
+     */
+    private static @Nullable Object comparable(@Nullable Object value) {
+        return switch (value) {
+            case null -> null;
+            case List<?> array -> {
+                List<@Nullable Object> elements = new ArrayList<>(array);
+                elements.replaceAll(KeyHistory::comparable);
+                yield elements;
+            }
+            case Map<?, ?> object -> {
+                Map<String, @Nullable Object> sorted = new TreeMap<>();
+                object.forEach((name, field) -> sorted.put((String) name, comparable(field)));
+                yield sorted;
+            }
+            default -> Values.normalized(value);
+        };
+    }
+}

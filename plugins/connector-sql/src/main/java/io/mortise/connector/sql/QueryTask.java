@@ -1,0 +1,177 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.PartialWriteException;
+import io.mortise.spi.connector.RecordProcessor;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs a query: passes each record to its {@link Operator}, and keeps the state within its limit.
+ */
+final class QueryTask extends RecordProcessor {
+    static final String DISCARDED_VALUES = "discarded_values";
+
+    /** A batch is split at this much output, well before the broker's limit on one commit. */
+    private static final long MAX_BATCH_BYTES = 40 << 20;
+
+    private final TaskContext context;
+    private final Clock clock;
+    private final Query query;
+
+    /** Null while the task is stopped. */
+    private @Nullable Pipeline pipeline;
+
+    /**
+     * The lowest timestamp since the last flush. State expires by this time, so that a few records
+     * with a fast clock expire nothing.
+     */
+    private long batchMillis = Long.MAX_VALUE;
+
+    private record Pipeline(
+            QueryState state,
+            KeyHistory history,
+            RowReader rows,
+            Operator operator,
+            ResultWriter writer) {}
+
+    QueryTask(TaskContext context, Clock clock) {
+        super(context);
+        this.context = context;
+        this.clock = clock;
+        this.query = QueryPlanner.plan(context);
+    }
+
+    @Override
+    public Map<SinkPartition, Long> start(List<SinkPartition> partitions) {
+        stop();
+        Settings settings = context.settings();
+        var state = new QueryState(context);
+        if (!state.allowsExtendedFormat()
+                && (QuerySettings.isKeyed(settings, query)
+                        || QuerySettings.hasSessions(settings))) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "the state of this query needs feature level "
+                            + QueryState.EXTENDED_FORMAT_LEVEL
+                            + ": upgrade all nodes of the cluster");
+        }
+        Map<String, String> stored = context.output().state();
+        var writer = new ResultWriter(context.output());
+        var history =
+                new KeyHistory(
+                        query.input().historyCalls(),
+                        new KeyedEntries(
+                                state,
+                                QuerySettings.ttlMillis(settings),
+                                stored,
+                                StateKeys.HISTORY_PREFIX));
+        Operator operator =
+                switch (query) {
+                    case SelectQuery select -> new SelectOperator(settings, select, writer);
+                    case GroupQuery grouped when QuerySettings.isWindowed(settings) ->
+                            new WindowOperator(
+                                    context, clock, grouped, state, stored, writer, partitions);
+                    case GroupQuery grouped ->
+                            new RunningOperator(context, grouped, state, stored, writer);
+                };
+        pipeline =
+                new Pipeline(
+                        state, history, new RowReader(query.input(), history), operator, writer);
+        return Map.of();
+    }
+
+    @Override
+    protected void process(SinkRecord record) throws Exception {
+        Pipeline running = requireNonNull(pipeline);
+        if (running.writer().pendingBytes() > MAX_BATCH_BYTES) {
+            throw new PartialWriteException(
+                    record,
+                    new IllegalStateException(
+                            "a batch is split because its results exceed "
+                                    + (MAX_BATCH_BYTES >> 20)
+                                    + " MB; a lower batch.max.records avoids this pause"));
+        }
+        long now = clock.wallMillis();
+        long timestamp =
+                record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
+        try {
+            attempt(running, record, timestamp, false);
+        } catch (IllegalArgumentException e) {
+            if (!running.history().sawOutranked()) {
+                throw e;
+            }
+            // A rejected record replaces nothing, so one bad value in lag would reject all later
+            // ones.
+            if (!QuerySettings.isTolerant(context.settings())) {
+                throw new IllegalArgumentException(
+                        e.getMessage()
+                                + "; an earlier record of this key gave lag a value of another"
+                                + " type",
+                        e);
+            }
+            attempt(running, record, timestamp, true);
+            context.output().increment(DISCARDED_VALUES);
+        }
+        batchMillis = Math.min(batchMillis, timestamp);
+        if (running.state().isOverfull()) {
+            expire(running);
+            if (running.state().isOverfull()) {
+                throw running.state()
+                        .overflow(
+                                QuerySettings.isKeyed(context.settings(), query)
+                                        ? "forget idle keys with " + QuerySettings.TTL
+                                        : "use fewer groups, aggregates or overlapping windows, or"
+                                                + " a shorter grace");
+            }
+        }
+    }
+
+    private static void attempt(
+            Pipeline running, SinkRecord record, long timestampMillis, boolean discardOutranked) {
+        running.state().begin();
+        running.history().begin(timestampMillis, discardOutranked);
+        try {
+            running.operator().process(record, timestampMillis, running.rows());
+        } catch (IllegalArgumentException e) {
+            running.state().rollback();
+            throw e;
+        }
+    }
+
+    private void expire(Pipeline running) {
+        running.history().expire(batchMillis);
+        running.operator().expire(batchMillis);
+    }
+
+    @Override
+    public @Nullable Map<SinkPartition, Long> flush() {
+        Pipeline running = requireNonNull(pipeline);
+        running.operator().flush();
+        if (batchMillis != Long.MAX_VALUE) {
+            expire(running);
+            batchMillis = Long.MAX_VALUE;
+        }
+        running.state().save();
+        running.writer().flushed();
+        return null;
+    }
+
+    @Override
+    public void stop() {
+        pipeline = null;
+        batchMillis = Long.MAX_VALUE;
+    }
+}

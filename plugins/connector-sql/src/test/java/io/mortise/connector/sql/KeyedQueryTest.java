@@ -1,0 +1,194 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.PublisherHeaders;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.record.Header;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Tests histories, running aggregates and tables, where DuckDB is no reference. */
+class KeyedQueryTest {
+    private static final String DELTA = "SELECT payload - lag(payload) AS d FROM input";
+    private static final String TOTALS =
+            "SELECT sum(payload[2]) AS s FROM input GROUP BY payload[1] HAVING s > 0";
+
+    @Test
+    void aTextInLagCostsNoLaterReading() throws Exception {
+        var run = new QueryRun(DELTA).send(1, "\"unavailable\"", "5", "\"unavailable\"", "7");
+        assertThat(run.values("out")).containsExactly("{\"d\":null}", "{\"d\":null}", "{\"d\":2}");
+        assertThat(run.rejections()).hasSize(1);
+        assertThat(run.increments()).containsExactly("discarded_values");
+        assertThatThrownBy(
+                        () ->
+                                new QueryRun(DELTA, "errors.tolerance=none")
+                                        .send(1, "\"unavailable\"", "5"))
+                .hasMessageContaining("an earlier record of this key");
+    }
+
+    @Test
+    void changedComparesValuesOfAnyTypeAndSize() throws Exception {
+        String text = "\"t\":\"" + "x".repeat(5_000) + '"';
+        var run = new QueryRun("SELECT changed(payload) AS c FROM input", "output.value=c");
+        run.send(
+                1,
+                "null",
+                "null",
+                "1",
+                "1.0",
+                "\"1\"",
+                "{\"a\":1," + text + "}",
+                "{" + text + ",\"a\":1}",
+                "{" + text + "}");
+        assertThat(String.join(" ", run.values("out")))
+                .isEqualTo("true false true false true true false true");
+    }
+
+    @Test
+    void anEditKeepsTheHistoryOfUnchangedCalls() throws Exception {
+        var run = new QueryRun("SELECT lag(payload) a, latest(payload) b FROM input").send(1, "1");
+        run = run.edit("SELECT lag(-payload) c, lag(payload) a FROM input");
+        assertThat(run.state()).hasSize(1);
+        assertThat(run.send(2, "2").values("out")).containsExactly("{\"c\":null,\"a\":1}");
+    }
+
+    @Test
+    void keysExpireByTheTimeOfTheRecords() throws Exception {
+        var run =
+                new QueryRun(
+                        "SELECT * FROM input WHERE changed(1) OVER (PARTITION BY payload)",
+                        "state.ttl.ms=1000");
+        run.send(1_000, "1", "2").idle(60_000, true).restart();
+        run.send(2_000, "1").send(2_001, "2");
+        assertThat(run.values("out")).containsExactly("1", "2", "2");
+        assertThat(run.send(3_001, "3").state()).hasSize(2);
+        run.put(900_000, "4");
+        assertThat(run.send(3_001, "5").state()).as("after a fast clock").hasSize(4);
+    }
+
+    @Test
+    void aFullStateNamesItsRemedies() throws Exception {
+        String sql =
+                "SELECT lag('" + "x".repeat(1_000) + "') OVER (PARTITION BY payload) FROM input";
+        String limit = "state.max.bytes=1048576";
+        var run = new QueryRun(sql, limit).send(1, numbers(0, 900));
+        assertThatThrownBy(() -> run.send(5_000, numbers(900, 1_800)))
+                .hasMessageContainingAll("state.max.bytes", "state.ttl.ms");
+        assertThat(run.edit(sql).send(5_000, numbers(900, 1_800)).state()).hasSize(1_800);
+        assertThat(
+                        run.edit(sql, limit, "state.ttl.ms=1000")
+                                .send(5_000, numbers(900, 1_800))
+                                .state())
+                .hasSize(900);
+    }
+
+    private static String[] numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toArray(String[]::new);
+    }
+
+    @Test
+    void aGroupThatLeavesHavingIsDeletedOnce() throws Exception {
+        var run =
+                new QueryRun(TOTALS, "output.value=s").send(1, "[7,-1]").send(1, "[7,2]", "[7,2]");
+        run.restart();
+        run.send(1, "[7,-5]").send(1, "[7,-1]").send(1, "[7,9]");
+        assertThat(run.keyedResults()).containsExactly("7 3", "7 null", "7 6");
+    }
+
+    @Test
+    void twoGroupsNeverShareAKey() throws Exception {
+        var run = new QueryRun(TOTALS, "output.value=s").send(1, "[7,1]");
+        run.restart();
+        assertThat(run.send(1, "[\"7\",2]").keyedResults()).containsExactly("7 1");
+        assertThat(run.values("out.failed")).singleElement().asString().contains("another group");
+    }
+
+    @Test
+    void aRunningAggregateSurvivesANewKeyButNoNewAggregate() throws Exception {
+        var run = new QueryRun("SELECT count(*) AS n FROM input").send(1, "1");
+        assertThat(run.allowsEdit("SELECT count(*), sum(payload) FROM input")).isFalse();
+        assertThat(
+                        run.edit("SELECT count(*) AS n FROM input", "output.key='x'")
+                                .send(1, "1")
+                                .keyedResults())
+                .containsExactly("x {\"n\":2}", "all null");
+    }
+
+    @Test
+    void keyedStateWaitsUntilAllNodesCanReadIt() {
+        for (String sql : List.of(DELTA, TOTALS)) {
+            assertThatThrownBy(() -> new QueryRun(sql).olderNodes(true))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("upgrade all nodes");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    7 | 7.0
+                    {"id":7} | '7'
+                    {"id":7} | '{"id": 7}'
+                    "a/b" | 'a/b'
+                    {not JSON | '{not JSON'
+                    {"id":18446744073709551615} | 18446744073709551615
+                    {"plant":"a","id":7} | 'a', '7'
+                    {"schema":{"type":"struct"},"payload":{"id":7}} | 7
+                    """)
+    void aTableKeyIsFoundByItsValues(String stored, String arguments) throws Exception {
+        var run =
+                new QueryRun(
+                        "SELECT lookup('t', "
+                                + arguments
+                                + ").a.b[1].c, lookup('t', 8) AS other FROM input");
+        run.putRow(stored, "{\"a\":{\"b\":[{\"c\":1}]}}");
+        assertThat(run.send(1, "").values("out")).containsExactly("{\"c\":1,\"other\":null}");
+    }
+
+    @Test
+    void aValueThatChangeCaptureLeftOutIsNeverAResult() throws Exception {
+        var run =
+                new QueryRun(
+                        "SELECT coalesce(lookup('t', 7)[payload_text], lookup('t', 7)) AS v FROM"
+                                + " input");
+        run.putRow("7", "{\"site\":1,\"notes\":\"__debezium_unavailable_value\"}");
+        assertThat(run.send(1, "site", "notes", "all").values("out")).containsExactly("{\"v\":1}");
+        assertThat(run.rejections()).hasSize(2).allMatch(it -> it.contains("REPLICA IDENTITY"));
+    }
+
+    @Test
+    void aCopyDoesNotRevealThePublisher() throws Exception {
+        var run = new QueryRun("SELECT * FROM input WHERE username() = 'ann'");
+        byte[] ann = "ann".getBytes(UTF_8);
+        run.put(
+                new SinkRecord(
+                        "in",
+                        "in",
+                        0,
+                        0,
+                        0,
+                        null,
+                        ann,
+                        List.of(
+                                new Header("unit", ann),
+                                new Header(PublisherHeaders.USER_NAME, ann))));
+        assertThat(run.commit().records().getFirst().headers())
+                .extracting(Header::name)
+                .containsExactly("unit");
+    }
+}

@@ -63,6 +63,13 @@ public interface Output {
     void setState(String key, @Nullable String value);
 
     /**
+     * Declares the heap that the task's own copy of the state takes now. A task whose state can
+     * grow much within a batch, or is much larger than its text, calls this cheap method after each
+     * record. If the broker has no room, it throws an exception that the task must let propagate.
+     */
+    default void reserveHeap(long bytes) {}
+
+    /**
      * Returns the current value of a row of a table. Tables change only between batches. A row that
      * was committed before an input record was written is visible to that record, unless it has
      * changed again.

@@ -62,7 +62,7 @@ class SqlFleetTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         cluster = new ClusterProcesses(folder, 3);
-        for (int id = 1; id <= cluster.size(); id++) {
+        for (int id = 0; id < cluster.size(); id++) {
             cluster.node(id).under("env", "MORTISE_JAVA_OPTS=-Xmx1g");
         }
         cluster.start().awaitInSync();

@@ -126,6 +126,36 @@ class SqlQueryTest {
         }
     }
 
+    @Test
+    @Tag("deep")
+    void aBatchThatWouldFillTheHeapFailsOnlyItsQuery(@TempDir Path folder) throws Exception {
+        TestTools.require("kcat", "mosquitto_pub");
+        try (var broker =
+                new BrokerProcess(folder).under("env", "MORTISE_JAVA_OPTS=-Xmx256m").start()) {
+            run(broker, "topic create numbers --partitions 1");
+            Tool.run(
+                    broker,
+                    "seq 3000 | sed \"s/.*/[$(seq -s, 1000)]/\" | kcat -b localhost:9092 -P -t"
+                            + " numbers");
+            broker.command(
+                    "connector",
+                    "create",
+                    "wide",
+                    "--plugin=connector-sql",
+                    "--topics=numbers",
+                    "--set=output.topic=wide",
+                    "--set=window.gap.ms=10m",
+                    "--set=state.max.bytes=4GB",
+                    "--set=sql=SELECT min(p), avg(p) FROM input, UNNEST(payload) p GROUP BY offset,"
+                            + " p");
+            awaitStatus(broker, "wide", "raise -Xmx");
+            broker.kill();
+            broker.start();
+            awaitStatus(broker, "wide", "raise -Xmx");
+            Tool.run(broker, "mosquitto_pub -q 1 -t numbers/a -m 1");
+        }
+    }
+
     /** Prints the delays for the manual. */
     @Test
     @Tag("deep")

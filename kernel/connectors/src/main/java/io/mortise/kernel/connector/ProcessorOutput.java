@@ -131,6 +131,11 @@ final class ProcessorOutput implements Output, AutoCloseable {
     }
 
     @Override
+    public void reserveHeap(long bytes) {
+        state.declareTaskHeap(bytes);
+    }
+
+    @Override
     public byte @Nullable [] lookup(String table, String key) {
         return tables.lookup(table, key);
     }

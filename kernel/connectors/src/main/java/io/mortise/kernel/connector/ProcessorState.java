@@ -40,8 +40,8 @@ final class ProcessorState implements AutoCloseable {
     /** Limits what one record must hold: an inline state, or one entry of a chunk. */
     private static final long MAX_INLINE_BYTES = Output.MAX_STATE_BYTES;
 
-    /** The chunks take up to twice the state's size, and the plugin has the entries once more. */
-    private static final int HEAP_COPIES = 3;
+    /** The chunks take up to twice the state's size. */
+    private static final int STORED_COPIES = 2;
 
     /** The heap of a map's entry with two strings, apart from their characters. */
     private static final int ENTRY_HEAP_BYTES = 120;
@@ -60,6 +60,7 @@ final class ProcessorState implements AutoCloseable {
 
     private Map<String, @Nullable String> changes = new HashMap<>();
     private long changesHeapBytes;
+    private long declaredHeapBytes;
     private long bytes;
     private int count;
 
@@ -247,8 +248,15 @@ final class ProcessorState implements AutoCloseable {
         stored.put(RANGE_KEY, target.range());
     }
 
+    /** See {@link Output#reserveHeap}. */
+    void declareTaskHeap(long heapBytes) {
+        declaredHeapBytes = heapBytes;
+        reserveHeap();
+    }
+
     private void reserveHeap() {
-        long heapBytes = HEAP_COPIES * bytes + (long) ENTRY_HEAP_BYTES * count + changesHeapBytes;
+        long taskBytes = Math.max(declaredHeapBytes, bytes + (long) ENTRY_HEAP_BYTES * count);
+        long heapBytes = STORED_COPIES * bytes + taskBytes + changesHeapBytes;
         if (maxBytes > Output.MAX_STATE_BYTES) {
             memory.resize(heapBytes);
         } else {
@@ -271,6 +279,7 @@ final class ProcessorState implements AutoCloseable {
         inline = new HashMap<>();
         discardChanges();
         bytes = 0;
+        declaredHeapBytes = 0;
         count = 0;
         memory.release();
     }

@@ -152,6 +152,15 @@ class LargeStateTest {
     }
 
     @Test
+    void theHeapThatATaskDeclaresCountsAtOnce() {
+        node.limitMemory(48 << 20);
+        processor.beforeRecord = (_, output) -> output.reserveHeap(49 << 20);
+        node.append("in", 0, "0");
+        assertThat(node.await("p", State.FAILED).lastError()).contains("no memory");
+        Await.until("its memory is released", () -> node.reservedBytes() == 0);
+    }
+
+    @Test
     void aFullBrokerRefusesOnlyLargeReservations() {
         var memory =
                 new ProcessorMemory(

@@ -34,6 +34,13 @@ enum Aggregate {
      */
     record Partial(@Nullable Object value, long number) {
         static final Partial EMPTY = new Partial(null, 0);
+
+        /** The state of an aggregate that was added after its group had received rows. */
+        static final Partial UNKNOWN = new Partial(null, -1);
+
+        boolean isUnknown() {
+            return number < 0;
+        }
     }
 
     /** Returns the aggregate that a term calls, or null if it is no such call. */
@@ -68,6 +75,9 @@ enum Aggregate {
     Partial merge(Partial first, Partial second) {
         Object a = first.value();
         Object b = second.value();
+        if (first.isUnknown() || second.isUnknown()) {
+            return Partial.UNKNOWN;
+        }
         if (this == COUNT) {
             return new Partial(null, first.number() + second.number());
         }

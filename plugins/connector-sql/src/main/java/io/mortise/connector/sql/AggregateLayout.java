@@ -8,14 +8,16 @@ import java.util.Map;
 
 /**
  * Assigns the aggregates of a query to the slots of its stored groups, so that an edit can add,
- * remove or reorder aggregates while windows are open. An added one takes a new slot, and counts
- * from the next window on. The slot of a removed one stays empty until no window is open.
+ * remove or reorder aggregates while windows are open. An added one takes a new slot, which the
+ * groups that exist by then lack. The slot of a removed one stays empty until no window is open.
  */
 final class AggregateLayout {
     private static final String UNUSED = "";
 
     private final QueryState state;
-    private final List<Slot> slots = new ArrayList<>();
+
+    /** The hash of the aggregate in each slot. */
+    private final List<String> slots = new ArrayList<>();
 
     /** The slot of each aggregate of the query. */
     private final int[] indexes;
@@ -23,30 +25,23 @@ final class AggregateLayout {
     private final QueryState.TextEntry entry;
     private boolean stored;
 
-    /** The hash of an aggregate, and the start of the first window that it has seen whole. */
-    private record Slot(String id, long fromMillis) {}
-
     AggregateLayout(GroupQuery query, QueryState state, Map<String, String> entries) {
         this.state = state;
         List<String> ids = ids(query);
         String text = entries.get(StateKeys.LAYOUT);
-        boolean continues = text != null && hasGroups(entries);
-        if (text != null && continues) {
-            slots(text).forEach(it -> slots.add(ids.contains(it.id()) ? it : new Slot(UNUSED, 0)));
+        if (text != null && hasGroups(entries)) {
+            slots(text).forEach(it -> slots.add(ids.contains(it) ? it : UNUSED));
         }
         this.indexes = new int[ids.size()];
         for (int i = 0; i < indexes.length; i++) {
-            indexes[i] = slots.stream().map(Slot::id).toList().indexOf(ids.get(i));
+            indexes[i] = slots.indexOf(ids.get(i));
             if (indexes[i] < 0) {
                 indexes[i] = slots.size();
-                slots.add(
-                        new Slot(
-                                ids.get(i),
-                                continues ? lastStartMillis(entries) + 1 : Long.MIN_VALUE));
+                slots.add(ids.get(i));
             }
         }
         List<Object> layout = new ArrayList<>(List.of(Bytes.digest(query.grouping())));
-        slots.forEach(it -> layout.addAll(List.of(it.id(), it.fromMillis())));
+        layout.addAll(slots);
         this.entry = new QueryState.TextEntry(StateKeys.LAYOUT, JsonWriter.text(layout));
         if (text != null || hasGroups(entries)) {
             store();
@@ -68,8 +63,7 @@ final class AggregateLayout {
                 || !Bytes.digest(query.grouping()).equals(JsonReader.parseArray(text).getFirst())) {
             return false;
         }
-        List<String> before =
-                slots(text).stream().map(Slot::id).filter(it -> !it.equals(UNUSED)).toList();
+        List<String> before = slots(text).stream().filter(it -> !it.equals(UNUSED)).toList();
         boolean adds = !before.containsAll(ids(query));
         boolean removes = !ids(query).containsAll(before);
         return windowed ? !(adds && removes) : !(adds || removes);
@@ -81,11 +75,6 @@ final class AggregateLayout {
 
     int slot(int aggregate) {
         return indexes[aggregate];
-    }
-
-    /** Returns true if an aggregate has received all rows of the window with a start. */
-    boolean covers(int aggregate, long startMillis) {
-        return startMillis >= slots.get(indexes[aggregate]).fromMillis();
     }
 
     /** Adds the layout to the state, as soon as all nodes can read it. */
@@ -100,20 +89,7 @@ final class AggregateLayout {
         return query.aggregateTexts().stream().map(Bytes::digest).toList();
     }
 
-    private static List<Slot> slots(String text) {
-        List<?> layout = JsonReader.parseArray(text);
-        List<Slot> parsed = new ArrayList<>();
-        for (int i = 1; i < layout.size(); i += 2) {
-            parsed.add(new Slot((String) layout.get(i), (Long) layout.get(i + 1)));
-        }
-        return parsed;
-    }
-
-    private static long lastStartMillis(Map<String, String> entries) {
-        return entries.keySet().stream()
-                .filter(StateKeys::isGroup)
-                .mapToLong(StateKeys::startMillis)
-                .max()
-                .orElseThrow();
+    private static List<String> slots(String text) {
+        return JsonReader.parseArray(text).stream().skip(1).map(String.class::cast).toList();
     }
 }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -18,6 +20,8 @@ import java.util.Map;
 final class Aggregation {
     /** The longest text of a long or a double, with a separator. */
     static final int NUMBER_BYTES = 25;
+
+    private static final int NESTED_VALUE_HEAP_BYTES = 70;
 
     private final TaskContext context;
     private final GroupQuery query;
@@ -129,9 +133,9 @@ final class Aggregation {
         List<@Nullable Object> results = new ArrayList<>();
         boolean complete = true;
         for (int i = 0; i < aggregates.size(); i++) {
-            boolean covered = layout.covers(i, startMillis);
-            results.add(covered ? aggregates.get(i).result(partials.get(layout.slot(i))) : null);
-            complete &= covered;
+            Partial partial = partials.get(layout.slot(i));
+            results.add(partial.isUnknown() ? null : aggregates.get(i).result(partial));
+            complete &= !partial.isUnknown();
         }
         return new GroupRow(startMillis, endMillis, JsonReader.parseArray(key), results, complete);
     }
@@ -149,6 +153,7 @@ final class Aggregation {
     /** Reads the stored form. An odd last element belongs to the caller. */
     List<Partial> decode(List<?> stored) {
         List<Partial> partials = empty();
+        Collections.fill(partials, Partial.UNKNOWN);
         for (int i = 0; i + 1 < stored.size(); i += 2) {
             partials.set(i / 2, new Partial(stored.get(i), (Long) stored.get(i + 1)));
         }
@@ -176,6 +181,28 @@ final class Aggregation {
                             };
         }
         return size;
+    }
+
+    /** Estimates the heap of the arrays and objects in a group, which is many times their text. */
+    static int nestedHeapBytes(List<Partial> partials) {
+        int bytes = 0;
+        for (Partial partial : partials) {
+            bytes += nestedHeapBytes(partial.value(), 0);
+        }
+        return bytes;
+    }
+
+    private static int nestedHeapBytes(@Nullable Object value, int scalarBytes) {
+        Collection<?> elements =
+                value instanceof Map<?, ?> object
+                        ? object.values()
+                        : value instanceof List<?> array ? array : null;
+        return elements == null
+                ? scalarBytes
+                : 2 * NESTED_VALUE_HEAP_BYTES
+                        + elements.stream()
+                                .mapToInt(it -> nestedHeapBytes(it, NESTED_VALUE_HEAP_BYTES))
+                                .sum();
     }
 
     private List<Partial> empty() {

@@ -43,7 +43,7 @@ final class FixedWindows implements OpenWindows {
         private final List<Partial> partials;
 
         Group(Span span, String key, List<Partial> partials) {
-            super(Aggregation.checkedSize(key, partials));
+            super(Aggregation.checkedSize(key, partials), Aggregation.nestedHeapBytes(partials));
             this.lastStart = span.last();
             this.pane = span.first() != span.last();
             this.key = key;

@@ -17,11 +17,14 @@ final class InputRow {
     /** The topics in which a key is a whole MQTT topic. */
     private static final Set<String> CATCH_ALL_TOPICS = Set.of("mqtt", "__mortise_stragglers");
 
+    private static final int MAX_WORK = 20_000_000;
+
     private final SinkRecord record;
     private final PayloadFields fields;
     private final FieldTypes types;
     private final @Nullable Object[] computed;
     private @Nullable Object @Nullable [] values;
+    private int work;
 
     InputRow(SinkRecord record, InputPlan plan) {
         this.record = record;
@@ -37,6 +40,17 @@ final class InputRow {
 
     void setComputed(int slot, @Nullable Object value) {
         computed[slot] = value;
+    }
+
+    /** Counts characters or elements that an expression has produced. */
+    void charge(int size) {
+        work += size;
+        if (work > MAX_WORK) {
+            throw new IllegalArgumentException(
+                    "the rows of this record read or compute more than "
+                            + MAX_WORK
+                            + " characters");
+        }
     }
 
     FieldTypes types() {

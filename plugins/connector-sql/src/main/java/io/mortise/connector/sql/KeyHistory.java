@@ -5,8 +5,10 @@ package io.mortise.connector.sql;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,9 +21,22 @@ final class KeyHistory {
 
     private final List<HistoryCall> calls;
     private final KeyedEntries entries;
+
+    /** The entries from which this attempt has discarded a value. Its later rows use them again. */
+    private final Set<String> discarded = new HashSet<>();
+
     private long timeMillis;
-    private boolean discardOutranked;
-    private boolean sawOutranked;
+    private Mode mode = Mode.STORED;
+    private boolean usedLag;
+
+    /** What {@code lag} returns if it has an earlier value. */
+    enum Mode {
+        STORED,
+        /** The row's own value. If the row fails even so, the earlier value is not to blame. */
+        PROBE,
+        /** Its default, as if there were no earlier value. */
+        DISCARD
+    }
 
     KeyHistory(List<HistoryCall> calls, KeyedEntries entries) {
         this.calls = calls;
@@ -38,21 +53,23 @@ final class KeyHistory {
         }
     }
 
-    /**
-     * Begins a record.
-     *
-     * @param discard whether {@code lag} returns its default instead of a value that the current
-     *     one {@link Values#outranks}
-     */
-    void begin(long recordMillis, boolean discard) {
+    /** Begins an attempt to process a record. */
+    void begin(long recordMillis, Mode attempt) {
         timeMillis = recordMillis;
-        discardOutranked = discard;
-        sawOutranked = false;
+        mode = attempt;
+        usedLag = false;
+        if (attempt == Mode.DISCARD) {
+            discarded.clear();
+        }
     }
 
-    /** Returns true if {@code lag} has found an outranked value since the record began. */
-    boolean sawOutranked() {
-        return sawOutranked;
+    boolean isProbing() {
+        return mode == Mode.PROBE;
+    }
+
+    /** Returns true if {@code lag} has found an earlier value during this attempt. */
+    boolean usedLag() {
+        return usedLag;
     }
 
     /** Stores the result of every call in a row, and adds the row to the history. */
@@ -66,7 +83,7 @@ final class KeyHistory {
                     entry == null || entries.isExpired(entry, timeMillis)
                             ? new ArrayList<>()
                             : new ArrayList<>(entry.values());
-            row.setComputed(call.slot(), advance(call, row, values));
+            row.setComputed(call.slot(), advance(call, row, stateKey, values));
             StateKeys.checkedSize(JsonWriter.text(values.getLast()), "lag or latest");
             entries.put(stateKey, timeMillis, values);
         }
@@ -78,18 +95,18 @@ final class KeyHistory {
 
     /** Adds the row's value to the earlier ones, and returns the result of the call. */
     private @Nullable Object advance(
-            HistoryCall call, InputRow row, List<@Nullable Object> values) {
+            HistoryCall call, InputRow row, String stateKey, List<@Nullable Object> values) {
         Object current = call.argument().evaluate(row);
         boolean hasEarlier = values.size() == call.depth();
         Object earlier = hasEarlier ? values.removeFirst() : null;
         return switch (call.function()) {
             case LAG -> {
                 values.add(current);
-                boolean outranked = Values.outranks(current, earlier);
-                sawOutranked |= outranked;
-                yield hasEarlier && !(outranked && discardOutranked)
-                        ? earlier
-                        : call.fallback().evaluate(row);
+                usedLag |= hasEarlier;
+                if ((mode == Mode.DISCARD && discarded.add(stateKey)) || !hasEarlier) {
+                    yield call.fallback().evaluate(row);
+                }
+                yield isProbing() ? current : earlier;
             }
             case LATEST -> {
                 values.add(current == null ? earlier : current);
@@ -97,6 +114,7 @@ final class KeyHistory {
             }
             case CHANGED -> {
                 String text = JsonWriter.text(comparable(current));
+                row.charge(text.length());
                 String identity =
                         text.length() > MAX_COMPARED_CHARACTERS ? Bytes.digest(text) : text;
                 values.add(identity);

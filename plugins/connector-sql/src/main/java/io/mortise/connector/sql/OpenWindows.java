@@ -9,6 +9,11 @@ interface OpenWindows {
     /** What happened to a row. */
     enum Outcome {
         COUNTED,
+        /**
+         * It counts, but repeats the last time of its session. A stopped clock must delay no other
+         * result.
+         */
+        REPEATED,
         /** Some of its windows were closed, and it counts in the others. */
         PARTLY_LATE,
         LATE

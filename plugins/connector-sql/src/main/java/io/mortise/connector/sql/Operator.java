@@ -7,17 +7,18 @@ import io.mortise.spi.connector.SinkRecord;
 /** Turns the rows of a query into its results. A task creates a new one at each start. */
 interface Operator {
     /**
-     * Processes the rows of one record.
+     * Computes the effects of one record, but emits nothing. {@link QueryState#rollback} undoes
+     * them.
      *
      * @param timestampMillis the record's timestamp, capped by the broker's clock
-     * @throws IllegalArgumentException to reject the record, if nothing was emitted and {@link
-     *     QueryState#rollback} undoes all its changes
+     * @return the step that emits the results. It may still reject the record, before it emits any
+     * @throws IllegalArgumentException to reject the record
      */
-    void process(SinkRecord record, long timestampMillis, RowReader rows);
+    Runnable prepare(SinkRecord record, long timestampMillis, RowReader rows);
 
     /** Emits the results that are due at the end of a batch. */
     default void flush() {}
 
-    /** Removes the state that has expired by a time of the records. */
+    /** See {@link KeyedEntries#expire}. */
     default void expire(long timestampMillis) {}
 }

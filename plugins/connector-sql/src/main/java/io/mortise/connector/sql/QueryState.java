@@ -26,6 +26,9 @@ final class QueryState {
     /** Bounds the memory that the rows of one record take before the limit is checked. */
     private static final int MAX_RECORD_BYTES = 16 << 20;
 
+    /** The heap of an entry and its place in a map, beyond its stored size. */
+    private static final int ENTRY_HEAP_BYTES = 100;
+
     private final TaskContext context;
     private final long maxBytes;
     private final List<@Nullable Entry> unsaved = new ArrayList<>();
@@ -33,20 +36,28 @@ final class QueryState {
     private boolean extendedFormat;
     private long bytes = RESERVED_BYTES;
     private int entries;
+    private long heapBytes;
     private long recordBytes;
 
     /** One entry of the stored state. Its key and value never change. */
     abstract static class Entry {
         private final int bytes;
+        private final int heapBytes;
 
         /** True if the broker has an entry with this key. */
         private boolean stored;
 
         private int unsavedIndex = -1;
 
-        /** Creates an entry whose key and value have at most a number of bytes. */
-        Entry(int textBytes) {
+        /**
+         * Creates an entry.
+         *
+         * @param textBytes an upper bound on the size of its key and value
+         * @param extraHeapBytes the heap that it takes beyond that of a plain entry of this size
+         */
+        Entry(int textBytes, int extraHeapBytes) {
             this.bytes = Output.STATE_ENTRY_BYTES + textBytes;
+            this.heapBytes = ENTRY_HEAP_BYTES + bytes + extraHeapBytes;
         }
 
         abstract String stateKey();
@@ -56,11 +67,13 @@ final class QueryState {
 
     /** An entry that keeps its stored form. */
     static class TextEntry extends Entry {
+        private static final int STRINGS_HEAP_BYTES = 80;
+
         private final String key;
         private final String value;
 
         TextEntry(String key, String value) {
-            super(key.getBytes(UTF_8).length + value.getBytes(UTF_8).length);
+            super(key.getBytes(UTF_8).length + value.getBytes(UTF_8).length, STRINGS_HEAP_BYTES);
             this.key = key;
             this.value = value;
         }
@@ -91,6 +104,8 @@ final class QueryState {
         entry.stored = true;
         bytes += entry.bytes;
         entries++;
+        heapBytes += entry.heapBytes;
+        reserveHeap();
     }
 
     /** Adds or removes an entry, or replaces it by another with the same key. */
@@ -99,6 +114,7 @@ final class QueryState {
         int index = old == null ? -1 : old.unsavedIndex;
         if (old != null) {
             bytes -= old.bytes;
+            heapBytes -= old.heapBytes;
             entries--;
             if (stored && next == null) {
                 context.output().setState(old.stateKey(), null);
@@ -106,6 +122,7 @@ final class QueryState {
         }
         if (next != null) {
             bytes += next.bytes;
+            heapBytes += next.heapBytes;
             recordBytes += next.bytes;
             entries++;
             next.stored = stored;
@@ -144,6 +161,11 @@ final class QueryState {
         begin();
     }
 
+    /** Lets the broker stop the query before its entries fill the heap. */
+    void reserveHeap() {
+        context.output().reserveHeap(heapBytes);
+    }
+
     boolean isHalfFull() {
         return bytes > maxBytes / 2;
     }
@@ -165,6 +187,7 @@ final class QueryState {
 
     /** Passes the changes since the last call to the output. */
     void save() {
+        reserveHeap();
         for (Entry entry : unsaved) {
             if (entry != null) {
                 context.output().setState(entry.stateKey(), entry.stateValue());

@@ -34,11 +34,8 @@ final class QueryTask extends RecordProcessor {
     /** Null while the task is stopped. */
     private @Nullable Pipeline pipeline;
 
-    /**
-     * The lowest timestamp since the last flush. State expires by this time, so that a few records
-     * with a fast clock expire nothing.
-     */
-    private long batchMillis = Long.MAX_VALUE;
+    /** The highest timestamp since the start, capped by the broker's clock. */
+    private long highestMillis;
 
     private record Pipeline(
             QueryState state,
@@ -75,6 +72,7 @@ final class QueryTask extends RecordProcessor {
                         query.input().historyCalls(),
                         new KeyedEntries(
                                 state,
+                                clock,
                                 QuerySettings.ttlMillis(settings),
                                 stored,
                                 StateKeys.HISTORY_PREFIX));
@@ -85,7 +83,7 @@ final class QueryTask extends RecordProcessor {
                             new WindowOperator(
                                     context, clock, grouped, state, stored, writer, partitions);
                     case GroupQuery grouped ->
-                            new RunningOperator(context, grouped, state, stored, writer);
+                            new RunningOperator(context, clock, grouped, state, stored, writer);
                 };
         pipeline =
                 new Pipeline(
@@ -96,6 +94,9 @@ final class QueryTask extends RecordProcessor {
     @Override
     protected void process(SinkRecord record) throws Exception {
         Pipeline running = requireNonNull(pipeline);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         if (running.writer().pendingBytes() > MAX_BATCH_BYTES) {
             throw new PartialWriteException(
                     record,
@@ -108,62 +109,74 @@ final class QueryTask extends RecordProcessor {
         long timestamp =
                 record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
         try {
-            attempt(running, record, timestamp, false);
+            prepareOrRecover(running, record, timestamp).run();
         } catch (IllegalArgumentException e) {
-            if (!running.history().sawOutranked()) {
-                throw e;
-            }
-            // A rejected record replaces nothing, so one bad value in lag would reject all later
-            // ones.
-            if (!QuerySettings.isTolerant(context.settings())) {
-                throw new IllegalArgumentException(
-                        e.getMessage()
-                                + "; an earlier record of this key gave lag a value of another"
-                                + " type",
-                        e);
-            }
-            attempt(running, record, timestamp, true);
-            context.output().increment(DISCARDED_VALUES);
+            running.state().rollback();
+            throw e;
         }
-        batchMillis = Math.min(batchMillis, timestamp);
+        highestMillis = Math.max(highestMillis, timestamp);
+        running.state().reserveHeap();
         if (running.state().isOverfull()) {
             expire(running);
             if (running.state().isOverfull()) {
                 throw running.state()
                         .overflow(
                                 QuerySettings.isKeyed(context.settings(), query)
-                                        ? "forget idle keys with " + QuerySettings.TTL
+                                        ? "forget idle keys sooner with " + QuerySettings.TTL
                                         : "use fewer groups, aggregates or overlapping windows, or"
                                                 + " a shorter grace");
             }
         }
     }
 
-    private static void attempt(
-            Pipeline running, SinkRecord record, long timestampMillis, boolean discardOutranked) {
-        running.state().begin();
-        running.history().begin(timestampMillis, discardOutranked);
+    /**
+     * A rejected record replaces nothing, so one bad value in {@code lag} would reject all later
+     * records of its key. If a record fails only with that value, the error policy applies to the
+     * value instead.
+     */
+    private Runnable prepareOrRecover(Pipeline running, SinkRecord record, long timestampMillis) {
         try {
-            running.operator().process(record, timestampMillis, running.rows());
+            return prepare(running, record, timestampMillis, KeyHistory.Mode.STORED);
         } catch (IllegalArgumentException e) {
+            if (!running.history().usedLag()) {
+                throw e;
+            }
             running.state().rollback();
-            throw e;
+            prepare(running, record, timestampMillis, KeyHistory.Mode.PROBE);
+            running.state().rollback();
+            if (!QuerySettings.isTolerant(context.settings())) {
+                throw new IllegalArgumentException(
+                        e.getMessage()
+                                + "; the cause is a value of lag, from an earlier record of this"
+                                + " key",
+                        e);
+            }
+            Runnable completion =
+                    prepare(running, record, timestampMillis, KeyHistory.Mode.DISCARD);
+            return () -> {
+                completion.run();
+                context.output().increment(DISCARDED_VALUES);
+            };
         }
     }
 
+    private static Runnable prepare(
+            Pipeline running, SinkRecord record, long timestampMillis, KeyHistory.Mode mode) {
+        running.state().begin();
+        running.history().begin(timestampMillis, mode);
+        return running.operator().prepare(record, timestampMillis, running.rows());
+    }
+
     private void expire(Pipeline running) {
-        running.history().expire(batchMillis);
-        running.operator().expire(batchMillis);
+        running.history().expire(highestMillis);
+        running.operator().expire(highestMillis);
     }
 
     @Override
     public @Nullable Map<SinkPartition, Long> flush() {
         Pipeline running = requireNonNull(pipeline);
         running.operator().flush();
-        if (batchMillis != Long.MAX_VALUE) {
-            expire(running);
-            batchMillis = Long.MAX_VALUE;
-        }
+        expire(running);
         running.state().save();
         running.writer().flushed();
         return null;
@@ -172,6 +185,6 @@ final class QueryTask extends RecordProcessor {
     @Override
     public void stop() {
         pipeline = null;
-        batchMillis = Long.MAX_VALUE;
+        highestMillis = 0;
     }
 }

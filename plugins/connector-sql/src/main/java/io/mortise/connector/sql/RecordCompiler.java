@@ -118,6 +118,23 @@ final class RecordCompiler extends TermCompiler<InputRow> {
                 : metadata(term);
     }
 
+    /** With UNNEST, one large field could otherwise be scanned once for each of many rows. */
+    @Override
+    Evaluator<InputRow> metered(Term term, Evaluator<InputRow> evaluator) {
+        if (elements.isEmpty() || term.kind() == Term.Kind.LITERAL) {
+            return evaluator;
+        }
+        return row -> {
+            Object value = evaluator.evaluate(row);
+            if (value instanceof String text) {
+                row.charge(text.length());
+            } else if (value instanceof List<?> array && term.kind() == Term.Kind.FUNCTION) {
+                row.charge(array.size());
+            }
+            return value;
+        };
+    }
+
     private int elementSlot(Term term) {
         return term.kind() == Term.Kind.COLUMN
                 ? elements.indexOf(term.name().toLowerCase(Locale.ROOT))

@@ -29,7 +29,8 @@ final class RowReader {
     private void unnest(InputRow row, int slot, Consumer<InputRow> action) {
         if (slot == plan.arrays().size()) {
             history.apply(row);
-            if (Values.isTrue(plan.where().evaluate(row))) {
+            // A probe changes the result of WHERE, which must not hide a fault of the row itself.
+            if (Values.isTrue(plan.where().evaluate(row)) || history.isProbing()) {
                 action.accept(row);
             }
             return;

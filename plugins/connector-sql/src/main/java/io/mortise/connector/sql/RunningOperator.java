@@ -8,6 +8,7 @@ import io.mortise.connector.sql.Aggregate.Partial;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class RunningOperator implements Operator {
 
     RunningOperator(
             TaskContext context,
+            Clock clock,
             GroupQuery query,
             QueryState state,
             Map<String, String> stored,
@@ -49,6 +51,7 @@ final class RunningOperator implements Operator {
         this.groups =
                 new KeyedEntries(
                         state,
+                        clock,
                         QuerySettings.ttlMillis(context.settings()),
                         stored,
                         StateKeys.RUNNING_PREFIX);
@@ -60,12 +63,10 @@ final class RunningOperator implements Operator {
     }
 
     @Override
-    public void process(SinkRecord record, long timestampMillis, RowReader rows) {
+    public Runnable prepare(SinkRecord record, long timestampMillis, RowReader rows) {
         aggregation.begin();
         rows.forEach(record, row -> add(row, timestampMillis));
-        if (!changed.isEmpty()) {
-            aggregation.accept();
-        }
+        return changed.isEmpty() ? () -> {} : aggregation::accept;
     }
 
     private void add(InputRow row, long timeMillis) {
@@ -141,6 +142,7 @@ final class RunningOperator implements Operator {
     /** The last result of an expired group stays in the output. */
     @Override
     public void expire(long timestampMillis) {
+        flush(); // A full state may expire a group that has changed in this batch.
         groups.expire(
                 timestampMillis, group -> outputKeys.remove((String) group.values().getLast()));
     }

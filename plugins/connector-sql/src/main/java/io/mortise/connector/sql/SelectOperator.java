@@ -27,7 +27,7 @@ final class SelectOperator implements Operator {
     }
 
     @Override
-    public void process(SinkRecord record, long timestampMillis, RowReader rows) {
+    public Runnable prepare(SinkRecord record, long timestampMillis, RowReader rows) {
         List<SourceRecord> results = new ArrayList<>();
         recordBytes = 0;
         rows.forEach(
@@ -42,9 +42,7 @@ final class SelectOperator implements Operator {
                                         + " MB");
                     }
                 });
-        if (!results.isEmpty()) {
-            writer.emitAll(results);
-        }
+        return results.isEmpty() ? () -> {} : () -> writer.emitAll(results);
     }
 
     private SourceRecord result(InputRow row) {

@@ -25,6 +25,9 @@ import java.util.TreeSet;
  * result does not depend on the order of arrival.
  */
 final class SessionWindows implements OpenWindows {
+    /** The heap that a session takes in the two sorted indexes. */
+    private static final int INDEX_HEAP_BYTES = 140;
+
     private final long gapMillis;
     private final long maxMillis;
 
@@ -49,7 +52,9 @@ final class SessionWindows implements OpenWindows {
         private final List<Partial> partials;
 
         Session(String key, long startMillis, long lastMillis, List<Partial> partials) {
-            super(Aggregation.checkedSize(key, partials) + Aggregation.NUMBER_BYTES);
+            super(
+                    Aggregation.checkedSize(key, partials) + Aggregation.NUMBER_BYTES,
+                    INDEX_HEAP_BYTES + Aggregation.nestedHeapBytes(partials));
             this.key = key;
             this.startMillis = startMillis;
             this.lastMillis = lastMillis;
@@ -122,7 +127,9 @@ final class SessionWindows implements OpenWindows {
                     insert(before);
                     insert(after);
                 });
-        return Outcome.COUNTED;
+        return before != null && before.lastMillis == timeMillis
+                ? Outcome.REPEATED
+                : Outcome.COUNTED;
     }
 
     private Session join(

@@ -158,6 +158,7 @@ final class Tables {
         return switch (column) {
             case String text -> text;
             case Double real -> Casts.text(Values.normalized(real));
+            case VerbatimNumber number when number.doubleValue() == 0 -> "0";
             case null, default -> JsonWriter.text(column);
         };
     }

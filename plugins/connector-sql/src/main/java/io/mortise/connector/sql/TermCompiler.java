@@ -28,7 +28,16 @@ abstract class TermCompiler<R> {
      */
     abstract @Nullable Evaluator<R> resolve(Term term);
 
+    /** Returns an evaluator that also accounts for its work, if the kind of row needs that. */
+    Evaluator<R> metered(Term term, Evaluator<R> evaluator) {
+        return evaluator;
+    }
+
     final Evaluator<R> compile(Term term) {
+        return metered(term, translate(term));
+    }
+
+    private Evaluator<R> translate(Term term) {
         Evaluator<R> resolved = resolve(term);
         if (resolved != null) {
             return resolved;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
+import io.mortise.connector.sql.OpenWindows.Outcome;
 import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -63,11 +64,11 @@ final class WindowOperator implements Operator {
         @Override
         public void accept(InputRow row) {
             long time = time(row, clock.wallMillis());
-            OpenWindows.Outcome outcome =
+            Outcome outcome =
                     windows.add(StateKeys.group(query.groups(), row), time, row, watermarkMillis);
             latestMillis = Math.max(latestMillis, time);
-            counted |= outcome != OpenWindows.Outcome.LATE;
-            late |= outcome != OpenWindows.Outcome.COUNTED;
+            counted |= outcome == Outcome.COUNTED || outcome == Outcome.PARTLY_LATE;
+            late |= outcome == Outcome.LATE || outcome == Outcome.PARTLY_LATE;
         }
     }
 
@@ -110,13 +111,14 @@ final class WindowOperator implements Operator {
     }
 
     @Override
-    public void process(SinkRecord record, long timestampMillis, RowReader rows) {
+    public Runnable prepare(SinkRecord record, long timestampMillis, RowReader rows) {
         var added = new RecordRows();
         aggregation.begin();
         rows.forEach(record, added);
-        if (added.latestMillis < 0) {
-            return;
-        }
+        return added.latestMillis < 0 ? () -> {} : () -> complete(record, timestampMillis, added);
+    }
+
+    private void complete(SinkRecord record, long timestampMillis, RecordRows added) {
         if (added.late) {
             writer.emit(
                     new SourceRecord(

@@ -73,9 +73,59 @@ class KeyedQueryTest {
         run.send(1_000, "1", "2").idle(60_000, true).restart();
         run.send(2_000, "1").send(2_001, "2");
         assertThat(run.values("out")).containsExactly("1", "2", "2");
-        assertThat(run.send(3_001, "3").state()).hasSize(2);
-        run.put(900_000, "4");
-        assertThat(run.send(3_001, "5").state()).as("after a fast clock").hasSize(4);
+        assertThat(run.send(3_001, "3").idle(1_200, true).state()).hasSize(2);
+    }
+
+    @Test
+    void theTimeOfOtherKeysExpiresNoActiveKey() throws Exception {
+        var run = new QueryRun(TOTALS, "state.ttl.ms=1000", "output.value=s");
+        for (int i = 0; i < 10; i++) {
+            run.send(900_000, "[1,1]").idle(400, true).send(400L * i, "[2,1]");
+        }
+        assertThat(run.keyedResults()).endsWith("1 10", "2 10");
+    }
+
+    @Test
+    void wrongClocksDoNotKeepABacklogFromExpiring() throws Exception {
+        var run =
+                new QueryRun(
+                        "SELECT last('" + "x".repeat(1_000) + "') FROM input GROUP BY payload",
+                        "state.ttl.ms=1000",
+                        "state.max.bytes=1048576");
+        run.put(999_999, "-1");
+        for (int i = 0; i < 3_000; i++) {
+            run.put(i % 100 == 0 ? 1 : 100L * i, Integer.toString(i));
+        }
+        assertThat(run.commit().records()).hasSize(3_001);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    payload_text::BIGINT > lag(payload_text)::BIGINT | off | 2 | 3
+                    payload <> lag(payload) | 0 | "on" | "off"
+                    payload.v > lag(payload).v | {"v":"off"} | {"v":2} | {"v":3}
+                    payload - lag(payload) > 0 | 1e999 | 2 | 3
+                    """)
+    void noValueInLagRejectsLaterRecords(String condition, String bad, String second, String third)
+            throws Exception {
+        var run =
+                new QueryRun("SELECT * FROM input WHERE payload_text <> 'off' AND " + condition)
+                        .send(1, bad, second, third);
+        assertThat(run.values("out")).containsExactly(third);
+        assertThat(run.rejections()).isEmpty();
+        assertThat(run.increments()).containsExactly("discarded_values");
+    }
+
+    @Test
+    void lagIsNotBlamedForAFaultOfTheRecord() throws Exception {
+        var run =
+                new QueryRun("SELECT sqrt(payload) FROM input WHERE payload < lag(payload)")
+                        .send(1, "9", "-1", "4");
+        assertThat(run.values("out")).containsExactly("{\"sqrt\":2.0}");
+        assertThat(run.rejections()).hasSize(1);
     }
 
     @Test
@@ -90,6 +140,7 @@ class KeyedQueryTest {
         assertThat(
                         run.edit(sql, limit, "state.ttl.ms=1000")
                                 .send(5_000, numbers(900, 1_800))
+                                .idle(1_200, true)
                                 .state())
                 .hasSize(900);
     }
@@ -142,6 +193,7 @@ class KeyedQueryTest {
             textBlock =
                     """
                     7 | 7.0
+                    0 | parse_json('0.0')
                     {"id":7} | '7'
                     {"id":7} | '{"id": 7}'
                     "a/b" | 'a/b'

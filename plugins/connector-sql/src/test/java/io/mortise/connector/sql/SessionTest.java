@@ -53,6 +53,15 @@ class SessionTest {
     }
 
     @Test
+    void aStoppedClockHidesNoOtherDevicesSilence() throws Exception {
+        var run = new QueryRun(SQL, GAP, BARE).send(1_000_000, "7");
+        for (int i = 0; i < 16; i++) {
+            run.send(1_000_000, "8").idle(1_000, true);
+        }
+        assertThat(run.keyedResults()).contains("7 1000000-1010000 1");
+    }
+
+    @Test
     void afterAnOutageOnlyTheDevicesThatStayAwayAreReported() throws Exception {
         var run =
                 new QueryRun(SQL, GAP, BARE, "window.reconnect.ms=30000")

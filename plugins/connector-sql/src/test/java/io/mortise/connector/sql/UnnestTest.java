@@ -79,6 +79,15 @@ class UnnestTest {
     }
 
     @Test
+    void theWorkOfOneRecordIsLimited() throws Exception {
+        var run = new QueryRun("SELECT item" + ITEMS + " WHERE contains(payload_text, 'x')");
+        assertThat(run.send(1, zeros(10_000)).rejections())
+                .singleElement()
+                .asString()
+                .contains("20000000 characters");
+    }
+
+    @Test
     void aBatchWithTooManyResultsIsSplit() throws Exception {
         var run = new QueryRun("SELECT *" + ITEMS);
         String large = zeros(2_700);

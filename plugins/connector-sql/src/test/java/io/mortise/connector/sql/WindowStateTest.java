@@ -60,6 +60,14 @@ class WindowStateTest {
     }
 
     @Test
+    void aWindowInTheFutureDoesNotDelayAnAddedAggregate() throws Exception {
+        String time = "window.time=payload";
+        var run = new QueryRun(SUM, SIZE, ADVANCE, time).send(1, "900000");
+        run = run.edit(SUM + " HAVING count(*) > 5", SIZE, ADVANCE, time).send(1, "5000");
+        assertThat(run.end().values("out")).containsOnly("{\"s\":900000}");
+    }
+
+    @Test
     void anAggregateThatReturnsHasNoStaleValue() throws Exception {
         String both = "SELECT count(*) AS n, sum(payload) AS s FROM input";
         var run =
@@ -132,7 +140,7 @@ class WindowStateTest {
                                 "hJjlUTkMGo0XYQPXB[\"line1/temp\"]",
                                 "3[4]",
                                 "layout",
-                                "[\"L9i7h0f9Apjl1gF4\",\"07uo8LhOevwp7LYe\",-9223372036854775808]",
+                                "[\"L9i7h0f9Apjl1gF4\",\"07uo8LhOevwp7LYe\"]",
                                 "s1[\"line1\"]",
                                 "[[2.0,0.0],1,3]"));
         assertThat(new QueryRun(SUM).send(3, "4").state()).containsEntry("r[]", "3[4,0,\"all\"]");

@@ -106,7 +106,7 @@ final class ProcessorOutput implements Output, AutoCloseable {
                     Reason.INVALID_CONFIG,
                     "the output of one batch exceeds "
                             + maxBytes
-                            + " bytes: lower batch.max.records");
+                            + " bytes: lower batch.max.records, or make the results smaller");
         }
         memory.resize(Math.max(0, precedingBytes - MAX_PENDING_BYTES));
     }

@@ -299,7 +299,7 @@ final class QuerySettings {
         return settings.has(name) ? settings.text(name) : settings.text(OUTPUT_TOPIC) + suffix;
     }
 
-    private static long integer(Settings settings, String name, long otherwise) {
+    static long integer(Settings settings, String name, long otherwise) {
         return settings.has(name) ? settings.integer(name) : otherwise;
     }
 }

@@ -30,6 +30,7 @@ final class QueryTask extends RecordProcessor {
     private final TaskContext context;
     private final Clock clock;
     private final Query query;
+    private final ReconnectWait reconnect;
 
     /** Null while the task is stopped. */
     private @Nullable Pipeline pipeline;
@@ -49,6 +50,7 @@ final class QueryTask extends RecordProcessor {
         this.context = context;
         this.clock = clock;
         this.query = QueryPlanner.plan(context);
+        this.reconnect = new ReconnectWait(context.settings(), clock);
     }
 
     @Override
@@ -81,7 +83,14 @@ final class QueryTask extends RecordProcessor {
                     case SelectQuery select -> new SelectOperator(settings, select, writer);
                     case GroupQuery grouped when QuerySettings.isWindowed(settings) ->
                             new WindowOperator(
-                                    context, clock, grouped, state, stored, writer, partitions);
+                                    context,
+                                    clock,
+                                    grouped,
+                                    state,
+                                    stored,
+                                    writer,
+                                    partitions,
+                                    reconnect);
                     case GroupQuery grouped ->
                             new RunningOperator(context, clock, grouped, state, stored, writer);
                 };
@@ -105,6 +114,7 @@ final class QueryTask extends RecordProcessor {
                                     + (MAX_BATCH_BYTES >> 20)
                                     + " MB; a lower batch.max.records avoids this pause"));
         }
+        reconnect.markActive();
         long now = clock.wallMillis();
         long timestamp =
                 record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
@@ -175,6 +185,7 @@ final class QueryTask extends RecordProcessor {
     @Override
     public @Nullable Map<SinkPartition, Long> flush() {
         Pipeline running = requireNonNull(pipeline);
+        reconnect.markActive();
         running.operator().flush();
         expire(running);
         running.state().save();

@@ -77,9 +77,12 @@ final class RunningOperator implements Operator {
         KeyedEntries.Keyed group = groups.get(stateKey);
         if (group != null) {
             List<?> stored = group.values();
-            outputKey = stored.getLast();
             if (!groups.isExpired(group, timeMillis)) {
+                outputKey = stored.getLast();
                 partials = aggregation.add(aggregation.decode(stored), partials);
+            } else if (stored.getLast() instanceof String released) {
+                outputKeys.remove(released);
+                state.onRollback(() -> outputKeys.add(released));
             }
         }
         Aggregation.checkedSize(key, partials);

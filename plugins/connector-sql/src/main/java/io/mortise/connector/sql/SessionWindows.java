@@ -31,8 +31,7 @@ final class SessionWindows implements OpenWindows {
     private final long gapMillis;
     private final long maxMillis;
 
-    /** No session closes before this time, which lets publishers reconnect after an outage. */
-    private final long heldUntilMillis;
+    private final ReconnectWait reconnect;
 
     private final Aggregation aggregation;
     private final QueryState state;
@@ -74,13 +73,11 @@ final class SessionWindows implements OpenWindows {
         }
     }
 
-    SessionWindows(Settings settings, long nowMillis, Aggregation aggregation, QueryState state) {
+    SessionWindows(
+            Settings settings, ReconnectWait reconnect, Aggregation aggregation, QueryState state) {
         this.gapMillis = settings.integer(QuerySettings.GAP);
         this.maxMillis = QuerySettings.maxSessionMillis(settings);
-        this.heldUntilMillis =
-                settings.has(QuerySettings.RECONNECT)
-                        ? nowMillis + settings.integer(QuerySettings.RECONNECT)
-                        : 0;
+        this.reconnect = reconnect;
         this.aggregation = aggregation;
         this.state = state;
     }
@@ -185,7 +182,7 @@ final class SessionWindows implements OpenWindows {
 
     /** Returns the time before which a further row continues a session. */
     private long deadline(long lastMillis) {
-        return Math.max(end(lastMillis), heldUntilMillis);
+        return Math.max(end(lastMillis), reconnect.endMillis());
     }
 
     @Override

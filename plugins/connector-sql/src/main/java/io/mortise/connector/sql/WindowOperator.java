@@ -79,7 +79,8 @@ final class WindowOperator implements Operator {
             QueryState state,
             Map<String, String> stored,
             ResultWriter writer,
-            List<SinkPartition> partitions) {
+            List<SinkPartition> partitions,
+            ReconnectWait reconnect) {
         Settings settings = context.settings();
         this.context = context;
         this.clock = clock;
@@ -92,7 +93,7 @@ final class WindowOperator implements Operator {
         this.futureMillis = QuerySettings.futureMillis(settings);
         this.windows =
                 QuerySettings.hasSessions(settings)
-                        ? new SessionWindows(settings, clock.wallMillis(), aggregation, state)
+                        ? new SessionWindows(settings, reconnect, aggregation, state)
                         : new FixedWindows(QuerySettings.window(settings), aggregation, state);
         stored.forEach(
                 (key, value) -> {

@@ -159,6 +159,18 @@ class KeyedQueryTest {
     }
 
     @Test
+    void theResultOfAForgottenGroupStaysUntilItHasANewOne() throws Exception {
+        var run =
+                new QueryRun(TOTALS, "output.value=s", "state.ttl.ms=1000")
+                        .send(1, "[7,1]", "[8,1]");
+        run.idle(2_000, true)
+                .send(5_000, "[7,-1]")
+                .send(5_000, "[8,-1]")
+                .send(5_000, "[7,3]", "[8,3]");
+        assertThat(run.keyedResults()).containsExactly("7 1", "8 1", "7 2", "8 2");
+    }
+
+    @Test
     void twoGroupsNeverShareAKey() throws Exception {
         var run = new QueryRun(TOTALS, "output.value=s").send(1, "[7,1]");
         run.restart();

@@ -163,6 +163,11 @@ final class QueryRun implements TaskContext, Output {
         return this;
     }
 
+    /** Lets time pass without a flush, as in an outage. */
+    void stall(long millis) {
+        clock.advanceNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
     /** Closes all windows, as a trial run does. */
     QueryRun end() throws Exception {
         ended = true;

@@ -62,11 +62,28 @@ class SessionTest {
     }
 
     @Test
+    void aQuickRestartDoesNotRenewTheWait() throws Exception {
+        var run = new QueryRun(SQL, GAP, BARE, "window.reconnect.ms=30000").send(1_000_000, "7");
+        assertThat(run.idle(29_000, true).partitions(3).records()).isEmpty();
+        assertThat(run.idle(7_000, true).records()).hasSize(1);
+    }
+
+    @Test
+    void constantStallsDoNotSuppressAnAlert() throws Exception {
+        var run = new QueryRun(SQL, GAP, BARE, "window.reconnect.ms=30000").send(1_000_000, "7");
+        for (long now = 1_000_000; now < 1_050_000; now += 6_000) {
+            run.send(now, "8").stall(6_000);
+        }
+        assertThat(run.keyedResults()).containsExactly("7 1000000-1010000 1");
+    }
+
+    @Test
     void afterAnOutageOnlyTheDevicesThatStayAwayAreReported() throws Exception {
         var run =
                 new QueryRun(SQL, GAP, BARE, "window.reconnect.ms=30000")
-                        .send(1_000_000, "7", "8", "9");
-        run.idle(600_000, false).restart();
+                        .idle(100_000, true)
+                        .send(1_100_000, "7", "8", "9");
+        run.stall(500_000);
         for (long now = 1_600_000; now < 1_660_000; now += 2_000) {
             run.send(now, "7");
             if (now > 1_625_000) {
@@ -74,6 +91,6 @@ class SessionTest {
             }
             run.idle(2_000, true);
         }
-        assertThat(run.keyedResults()).containsExactly("9 1000000-1010000 1");
+        assertThat(run.keyedResults()).containsExactly("9 1100000-1110000 1");
     }
 }

@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Assigns the aggregates of a query to the slots of its stored groups, so that an edit can add,
  * remove or reorder aggregates while windows are open. An added one takes a new slot, which the
- * groups that exist by then lack. The slot of a removed one stays empty until no window is open.
+ * groups that exist by then lack. The slot of a removed one stays empty until the query starts
+ * without groups.
  */
 final class AggregateLayout {
     private static final String UNUSED = "";

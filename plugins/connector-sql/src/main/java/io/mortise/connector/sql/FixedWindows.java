@@ -87,11 +87,15 @@ final class FixedWindows implements OpenWindows {
             return Outcome.LATE;
         }
         List<Partial> row = aggregation.single(input, timeMillis);
-        if (spec.hasPanes() && state.allowsExtendedFormat()) {
+        long last = spec.lastStart(timeMillis);
+        // An advance that began in single windows stays there, so an upgrade adds no entries.
+        if (spec.hasPanes()
+                && state.allowsExtendedFormat()
+                && !spans.containsKey(new Span(last, last))) {
             if (aggregation.mayBeIncomparable(row)) {
                 requireFit(key, row, firstOpen, timeMillis);
             }
-            addTo(new Span(first, spec.lastStart(timeMillis)), key, row);
+            addTo(new Span(first, last), key, row);
         } else {
             for (long start = firstOpen; start <= timeMillis; start = spec.nextStart(start)) {
                 addTo(new Span(start, start), key, row);
@@ -157,10 +161,7 @@ final class FixedWindows implements OpenWindows {
         included.forEach(
                 (span, groups) -> {
                     for (Group group : groups.values()) {
-                        // Entries of single windows were written before any pane.
-                        List<Group> known =
-                                parts.computeIfAbsent(group.key, _ -> new ArrayList<>(1));
-                        known.add(group.pane ? known.size() : 0, group);
+                        parts.computeIfAbsent(group.key, _ -> new ArrayList<>(1)).add(group);
                         if (span.last() <= start) {
                             state.replace(group, null);
                         }

@@ -106,7 +106,7 @@ final class QueryTask extends RecordProcessor {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        if (running.writer().pendingBytes() > MAX_BATCH_BYTES) {
+        if (running.writer().pendingBytes() > MAX_BATCH_BYTES && multipliesInput()) {
             throw new PartialWriteException(
                     record,
                     new IllegalStateException(
@@ -175,6 +175,10 @@ final class QueryTask extends RecordProcessor {
         running.state().begin();
         running.history().begin(timestampMillis, mode);
         return running.operator().prepare(record, timestampMillis, running.rows());
+    }
+
+    private boolean multipliesInput() {
+        return !query.input().arrays().isEmpty() || !query.tables().isEmpty();
     }
 
     private void expire(Pipeline running) {

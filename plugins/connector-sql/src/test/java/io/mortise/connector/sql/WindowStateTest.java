@@ -27,7 +27,7 @@ class WindowStateTest {
                         .send(4_000, "1");
         assertThat(run.state()).containsOnlyKeys("2000[]", "3000[]", "4000[]");
         run.olderNodes(false).send(4_000, "10").send(5_000, "100").restart();
-        assertThat(run.state()).containsKeys("p4000[]", "p5000[]").doesNotContainKey("5000[]");
+        assertThat(run.state()).containsKey("p5000[]").doesNotContainKeys("p4000[]", "5000[]");
         assertThat(run.end().values("out")).containsExactly("11", "111", "111", "100");
         assertThat(run.state()).containsOnlyKeys("watermark", "layout");
     }

@@ -43,11 +43,13 @@ class DeletedTenantLoginsTest {
     }
 
     private void startBroker() throws Exception {
-        String config = "plugins: {auth-http: {url: 'http://127.0.0.1:%d/', timeoutSeconds: 60}}";
+        String config =
+                "plugins: {auth-http: {url: 'http://127.0.0.1:%d/', timeoutSeconds: 60}}"
+                        .formatted(service.getAddress().getPort());
         broker =
                 EmbeddedBroker.builder(data)
                         .plugins("storage-segment", "auth-http", "protocol-mqtt")
-                        .config(config.formatted(service.getAddress().getPort()))
+                        .config(config)
                         .start();
     }
 

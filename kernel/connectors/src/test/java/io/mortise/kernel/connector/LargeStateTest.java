@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** States above 8 MiB. The input N adds block N of about 5 MB to the state, and -N deletes it. */
+@Tag("system")
 @Tag("no-rerun")
 class LargeStateTest {
     private final SummingProcessor processor = new SummingProcessor();

@@ -71,12 +71,6 @@ public record PluginDescriptor(
      * @param type one of {@code string}, {@code integer}, {@code boolean}
      * @param defaultValue the default, or null if the setting may remain unset
      * @param secret true if the value must never be displayed
-     * @param notBlank true if naming the setting without a value is an error
      */
-    public record Setting(
-            String type,
-            @Nullable String defaultValue,
-            String doc,
-            boolean secret,
-            boolean notBlank) {}
+    public record Setting(String type, @Nullable String defaultValue, String doc, boolean secret) {}
 }

@@ -25,11 +25,6 @@ final class PluginSettingsValidator {
                 .config()
                 .forEach(
                         (key, setting) -> {
-                            if (setting.notBlank() && given.isBlank(key)) {
-                                throw refusal(
-                                        place(descriptor, key, given)
-                                                + " has no value; set one or remove the setting");
-                            }
                             if (setting.defaultValue() != null) {
                                 values.put(key, setting.defaultValue());
                             }
@@ -40,8 +35,9 @@ final class PluginSettingsValidator {
 
     private static String checked(PluginDescriptor descriptor, String key, PluginSection section) {
         String given = section.settings().get(key);
+        String origin = section.variables().getOrDefault(key, "mortise.yaml");
         Setting setting = descriptor.config().get(key);
-        String line = place(descriptor, key, section);
+        String line = origin + ": plugins." + descriptor.id() + "." + key;
         if (setting == null) {
             throw refusal(
                     line + " is not a setting of " + descriptor.title() + hint(descriptor, key));
@@ -59,11 +55,6 @@ final class PluginSettingsValidator {
                     line + " is " + shown + ", which is not a valid " + setting.type() + hint);
         }
         return value;
-    }
-
-    private static String place(PluginDescriptor descriptor, String key, PluginSection section) {
-        String origin = section.variables().getOrDefault(key, "mortise.yaml");
-        return origin + ": plugins." + descriptor.id() + "." + key;
     }
 
     static boolean fits(String type, String value) {

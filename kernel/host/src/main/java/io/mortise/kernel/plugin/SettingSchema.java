@@ -16,8 +16,7 @@ import java.util.Set;
  * @param faults the list to which validation errors are added
  */
 record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
-    private static final Set<String> FIELDS =
-            Set.of("type", "default", "doc", "secret", "notBlank");
+    private static final Set<String> FIELDS = Set.of("type", "default", "doc", "secret");
     private static final Set<String> TYPES = Set.of("string", "integer", "boolean");
 
     Setting setting() {
@@ -25,16 +24,13 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
         Object given = fields.get("default");
         String defaultValue = given == null ? null : given.toString();
         Object doc = fields.get("doc");
-        judge(type, defaultValue);
+        Object secret = fields.get("secret");
+        judge(type, defaultValue, secret);
         return new Setting(
-                type,
-                defaultValue,
-                doc == null ? "" : doc.toString(),
-                flag("secret"),
-                flag("notBlank"));
+                type, defaultValue, doc == null ? "" : doc.toString(), Boolean.TRUE.equals(secret));
     }
 
-    private void judge(String type, @Nullable String defaultValue) {
+    private void judge(String type, @Nullable String defaultValue, @Nullable Object secret) {
         for (Object field : fields.keySet()) {
             if (!FIELDS.contains(String.valueOf(field))) {
                 faults.add("gives the setting '" + key + "' the unknown field '" + field + "'");
@@ -49,15 +45,11 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
                     "gives the setting '%s' the default '%s', which is not a valid %s"
                             .formatted(key, defaultValue, type));
         }
-    }
-
-    private boolean flag(String field) {
-        Object value = fields.get(field);
-        if (value != null && !(value instanceof Boolean)) {
+        if (secret != null && !(secret instanceof Boolean)) {
             faults.add(
-                    "gives the setting '%s' a value for '%s' that is neither true nor false"
-                            .formatted(key, field));
+                    "gives the setting '"
+                            + key
+                            + "' a value for 'secret' that is neither true nor false");
         }
-        return Boolean.TRUE.equals(value);
     }
 }

@@ -41,12 +41,8 @@ class DescriptorParserTest {
                                 Map.of("io.mortise.spi.protocol", "[0.1,0.2)"),
                                 List.of("io.mortise.spi.protocol.ProtocolProvider"),
                                 Map.of(
-                                        "size",
-                                                new Setting(
-                                                        "integer", "5", "How big.", false, false),
-                                        "key",
-                                                new Setting(
-                                                        "string", null, "A secret.", true, false)),
+                                        "size", new Setting("integer", "5", "How big.", false),
+                                        "key", new Setting("string", null, "A secret.", true)),
                                 "Apache-2.0",
                                 Upgrade.RESTART,
                                 false,

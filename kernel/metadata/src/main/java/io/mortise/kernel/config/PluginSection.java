@@ -5,30 +5,24 @@ package io.mortise.kernel.config;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A plugin's settings from mortise.yaml and the environment, not yet validated against its schema.
  *
  * @param settings the values by key; nested keys are joined by dots and list items by commas
  * @param variables the environment variable that supplied a setting, by key
- * @param withoutValue the keys that are named without a value, which are not in {@code settings}
  * @param where the file and line, or the variable, for error messages
  */
 public record PluginSection(
-        Map<String, String> settings,
-        Map<String, String> variables,
-        Set<String> withoutValue,
-        String where) {
+        Map<String, String> settings, Map<String, String> variables, String where) {
     public PluginSection {
         settings = Map.copyOf(settings);
         variables = Map.copyOf(variables);
-        withoutValue = Set.copyOf(withoutValue);
     }
 
     /** Creates a section without settings from the environment. */
     public PluginSection(Map<String, String> settings, String where) {
-        this(settings, Map.of(), Set.of(), where);
+        this(settings, Map.of(), where);
     }
 
     /** Returns a copy in which keys from the environment are spelled as in {@code known}. */
@@ -42,12 +36,6 @@ public record PluginSection(
                 origins.put(right, origins.remove(key));
             }
         }
-        return new PluginSection(values, origins, withoutValue, where);
-    }
-
-    /** Returns true if a key is named, but its value is missing or blank. */
-    public boolean isBlank(String key) {
-        String value = settings.get(key);
-        return value == null ? Environment.spelling(key, withoutValue) != null : value.isBlank();
+        return new PluginSection(values, origins, where);
     }
 }

@@ -5,7 +5,6 @@ package io.mortise.kernel.config;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -201,16 +200,15 @@ final class Section {
 
     /**
      * Flattens the section to text values and marks all its keys as known. Nested keys are joined
-     * by dots and list items by commas, and keys without a value are listed separately. The words
-     * of a variable's name are also joined by dots.
+     * by dots and list items by commas, and keys without a value are omitted. The words of a
+     * variable's name are also joined by dots.
      */
     PluginSection flattened() throws ConfigException {
         Map<String, String> flat = new LinkedHashMap<>();
         Map<String, String> overriding = new LinkedHashMap<>();
         Map<String, String> variables = new LinkedHashMap<>();
         known.addAll(node.entries().keySet());
-        Set<String> withoutValue = new HashSet<>();
-        for (Leaf leaf : leaves("", node, withoutValue)) {
+        for (Leaf leaf : leaves("", node)) {
             if (leaf.variable() != null) {
                 String key = leaf.key().replace('-', '.');
                 overriding.put(key, leaf.text());
@@ -227,26 +225,25 @@ final class Section {
         }
         flat.keySet().removeIf(key -> Environment.spelling(key, overriding.keySet()) != null);
         flat.putAll(overriding);
-        return new PluginSection(flat, variables, withoutValue, where);
+        return new PluginSection(flat, variables, where);
     }
 
     private record Leaf(String key, String text, int line, @Nullable String variable) {}
 
-    private static List<Leaf> leaves(
-            String prefix, Yaml.Mapping section, Set<String> withoutValue) {
+    private static List<Leaf> leaves(String prefix, Yaml.Mapping section) {
         List<Leaf> leaves = new ArrayList<>();
         for (Map.Entry<String, Yaml> entry : section.entries().entrySet()) {
             String key = prefix + entry.getKey();
             String variable = section.variables().get(entry.getKey());
             switch (entry.getValue()) {
-                case Yaml.Absent _ -> withoutValue.add(key);
+                case Yaml.Absent absent -> {}
                 case Yaml.Scalar one -> leaves.add(new Leaf(key, one.text(), one.line(), variable));
                 case Yaml.Sequence list -> {
                     List<String> items = new ArrayList<>();
                     list.items().forEach(item -> items.add(String.valueOf(item.text())));
                     leaves.add(new Leaf(key, String.join(",", items), list.line(), variable));
                 }
-                case Yaml.Mapping below -> leaves.addAll(leaves(key + ".", below, withoutValue));
+                case Yaml.Mapping below -> leaves.addAll(leaves(key + ".", below));
             }
         }
         return leaves;

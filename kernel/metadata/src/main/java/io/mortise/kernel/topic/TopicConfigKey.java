@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
-import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -73,7 +72,7 @@ enum TopicConfigKey {
             "Milliseconds until a client's message becomes visible, unless it names a time of its"
                     + " own."),
     MESSAGE_PUBLISHER_ENABLE(
-            PublisherIdentity.CONFIG,
+            "message.publisher.enable",
             "Whether the publisher's client id and user name are stored with each message of MQTT,"
                     + " AMQP and the HTTP API."),
     MESSAGE_TIMESTAMP_TYPE(

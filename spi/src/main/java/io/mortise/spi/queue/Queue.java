@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.StoredMessage;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -141,4 +144,35 @@ public interface Queue {
      * @return a stage with the number of messages that were ready
      */
     CompletionStage<Long> delete(boolean ifUnused, boolean ifEmpty, Executor executor);
+
+    /**
+     * Like {@link #consumeReadable}, for a consumer that receives only the messages that a selector
+     * selects.
+     *
+     * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid
+     */
+    default QueueConsumer consumeSelected(
+            ConsumerSpec spec,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            Selector selector) {
+        throw new RefusedException(
+                Reason.UNSUPPORTED, "this queue does not support selectors on consumers");
+    }
+
+    /**
+     * Offers a listener the ready messages in delivery order, and then those that arrive later,
+     * without removing them.
+     *
+     * @param loop as in {@link ConsumerSpec}
+     * @param readable as for {@link #consumeReadable}
+     * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid
+     */
+    default QueueBrowser browse(
+            Executor loop,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            @Nullable Selector selector) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot be browsed");
+    }
 }

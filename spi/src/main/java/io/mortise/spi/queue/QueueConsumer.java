@@ -4,6 +4,7 @@ package io.mortise.spi.queue;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -99,4 +100,23 @@ public interface QueueConsumer {
      * step. Has no effect after {@link QueueListener#closed} was called.
      */
     void close();
+
+    /**
+     * Returns a message that the client has not processed. Unlike {@link #release}, this counts
+     * neither towards the delivery limit nor in {@link QueueDelivery#returns}, and no retry delay
+     * applies.
+     */
+    default void giveBack(long tag) {
+        release(tag); // default for a queue without a delivery limit
+    }
+
+    /**
+     * Returns a stage that completes on the consumer's event loop once the consumer has been
+     * offered all ready messages that it selects and has capacity for. That includes each message
+     * whose publish or commit had completed before this call. The stage also completes if the
+     * listener declines a message, or the consumer ends.
+     */
+    default CompletionStage<Void> caughtUp() {
+        return CompletableFuture.completedStage(null); // default for a queue without a log
+    }
 }

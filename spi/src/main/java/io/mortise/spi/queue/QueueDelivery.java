@@ -61,4 +61,12 @@ public interface QueueDelivery {
      * Delivery#subscriptionIdentifiers} are empty.
      */
     Delivery message();
+
+    /**
+     * Returns true if the message is {@link #redelivered}, or a consumer has {@linkplain
+     * QueueConsumer#giveBack given it back}.
+     */
+    default boolean acquiredBefore() {
+        return redelivered();
+    }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 
@@ -10,6 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -34,6 +37,27 @@ public interface Queues {
      */
     CompletionStage<Declared> declare(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor);
+
+    /**
+     * Like {@link #declare(QueueSpec, Collection, Executor)}, with filters that may have selectors.
+     */
+    default CompletionStage<Declared> declareSelecting(
+            QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {
+        return CompletableFuture.failedStage(
+                new RefusedException(
+                        Reason.UNSUPPORTED,
+                        "this broker does not support selectors in declarations"));
+    }
+
+    /**
+     * Checks the syntax of a selector.
+     *
+     * @throws RefusedException with {@code INVALID_REQUEST} and a message that gives the problem
+     *     and its position
+     */
+    default void validate(Selector selector) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this broker cannot validate selectors");
+    }
 
     /** Declares a queue without filters. See {@link #declare(QueueSpec, Collection, Executor)}. */
     default CompletionStage<Declared> declare(QueueSpec spec, Executor executor) {

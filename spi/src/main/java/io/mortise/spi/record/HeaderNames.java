@@ -81,5 +81,17 @@ public final class HeaderNames {
      */
     public static final String REFUSED_BY = "m.n";
 
+    /**
+     * The sections of an AMQP 1.0 message apart from the content of its body, which is the record's
+     * value.
+     */
+    public static final String AMQP_SECTIONS = "m.b";
+
+    /**
+     * The typed values that selectors see, as {@code io.mortise.spi.queue.SelectorValues} encodes
+     * them.
+     */
+    public static final String SELECTOR_VALUES = "m.t";
+
     private HeaderNames() {}
 }

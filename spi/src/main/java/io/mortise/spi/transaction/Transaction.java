@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.transaction;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.record.Header;
@@ -75,4 +79,26 @@ public interface Transaction {
      * @throws IllegalStateException if this method has been called before
      */
     CompletionStage<Void> commit();
+
+    /**
+     * Adds a message as {@link Publisher#publish} would store it: with the publisher's rights, and
+     * in the topic and partition of its address. A refusal is thrown, or fails the commit. Delayed
+     * messages are refused with {@code UNSUPPORTED}.
+     *
+     * @param publisher an open publisher of the calling thread, as the broker returned it
+     * @param message its payload is taken
+     */
+    default void publish(Publisher publisher, Message message) {
+        message.payload().release();
+        throw new RefusedException(
+                Reason.UNSUPPORTED, "this transaction cannot publish to addresses");
+    }
+
+    /**
+     * Like {@link #publish}, for {@link Publisher#publishAuthorized}. The message may be delayed,
+     * in which case only queues hold it back.
+     */
+    default void publishAuthorized(Publisher publisher, Message message) {
+        publish(publisher, message);
+    }
 }

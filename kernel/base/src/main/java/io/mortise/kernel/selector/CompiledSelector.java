@@ -3,8 +3,7 @@
 
 package io.mortise.kernel.selector;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.Selector;
 import io.mortise.spi.record.Header;
 
@@ -47,15 +46,14 @@ public final class CompiledSelector {
 
     /** Returns true if the condition is TRUE for these headers, and false if FALSE or UNKNOWN. */
     public boolean selects(List<Header> headers) {
-        return condition.truth(name -> find(headers, name)) == Truth.TRUE;
+        return condition.truth(name -> MessageValues.text(headers, name)) == Truth.TRUE;
     }
 
-    private static @Nullable String find(List<Header> headers, String name) {
-        for (Header each : headers) {
-            if (each.name().equals(name)) {
-                return new String(each.value(), UTF_8);
-            }
-        }
-        return null;
+    /**
+     * Returns true if the condition is TRUE for a message, including its typed values and JMS
+     * fields.
+     */
+    public boolean selects(StoredMessage message) {
+        return condition.truth(new MessageValues(message)) == Truth.TRUE;
     }
 }

@@ -27,6 +27,18 @@ final class Numbers {
         }
     }
 
+    /** Like {@link #parse}, for a literal that may end in one of Java's type suffixes. */
+    static @Nullable Number parseLiteral(String text) {
+        int last = text.length() - 1;
+        Number number = parse(text.substring(0, last));
+        return switch (text.charAt(last)) {
+            case 'l', 'L' -> number instanceof Long ? number : null;
+            case 'f', 'F' -> number == null ? null : Double.valueOf(number.floatValue());
+            case 'd', 'D' -> number == null ? null : Double.valueOf(number.doubleValue());
+            default -> parse(text);
+        };
+    }
+
     static boolean digit(int c) {
         return c >= '0' && c <= '9';
     }

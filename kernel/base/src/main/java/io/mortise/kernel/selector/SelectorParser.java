@@ -129,6 +129,9 @@ final class SelectorParser {
             return not ? new Term.Not(missing) : missing;
         }
         boolean not = tokens.pass("NOT");
+        if (tokens.pass("BETWEEN")) {
+            return between(left, not, at);
+        }
         Term found = special(left, at);
         if (found == null && not) {
             throw tokens.fault("expected BETWEEN, IN or LIKE, found " + tokens.found());
@@ -136,16 +139,20 @@ final class SelectorParser {
         return found == null ? left : not ? new Term.Not(found) : found;
     }
 
+    /** NOT BETWEEN is not a negation: both forms are false for a typed value that is no number. */
+    private Term between(Term left, boolean not, int at) {
+        Term lower = number(this::sum);
+        tokens.expect("AND");
+        Term upper = number(this::sum);
+        List<Term> bounds =
+                List.of(
+                        compare(not ? Relation.LESS : Relation.GREATER_OR_EQUAL, left, lower, at),
+                        compare(not ? Relation.GREATER : Relation.LESS_OR_EQUAL, left, upper, at));
+        return not ? new Term.Any(bounds) : new Term.All(bounds);
+    }
+
     private @Nullable Term special(Term left, int at) {
-        if (tokens.pass("BETWEEN")) {
-            Term least = number(this::sum);
-            tokens.expect("AND");
-            Term most = number(this::sum);
-            return new Term.All(
-                    List.of(
-                            compare(Relation.GREATER_OR_EQUAL, left, least, at),
-                            compare(Relation.LESS_OR_EQUAL, left, most, at)));
-        } else if (tokens.pass("IN")) {
+        if (tokens.pass("IN")) {
             return in(check(left, Kind.HEADER, at));
         } else if (tokens.pass("LIKE")) {
             return like(check(left, Kind.HEADER, at));
@@ -281,7 +288,7 @@ final class SelectorParser {
     }
 
     private @Nullable Term numeral() {
-        Number value = Numbers.parse(tokens.text());
+        Number value = Numbers.parseLiteral(tokens.text());
         return value == null ? null : new Term.Numeral(value);
     }
 

@@ -36,7 +36,22 @@ sealed interface Term {
         return Truth.UNKNOWN;
     }
 
-    /** A header's value. It is also a number or a boolean if its text can be parsed as one. */
+    /** Evaluates the term as its own type. Returns null if the value is unknown. */
+    default @Nullable Object value(Headers headers) {
+        return switch (kind()) {
+            case TEXT, HEADER -> text(headers);
+            case NUMBER -> number(headers);
+            case CONDITION -> {
+                Truth truth = truth(headers);
+                yield truth == Truth.UNKNOWN ? null : truth == Truth.TRUE;
+            }
+        };
+    }
+
+    /**
+     * A header's value. In a message without types, it is also a number or a boolean if its text
+     * can be parsed as one.
+     */
     record Header(String name) implements Term {
         @Override
         public Kind kind() {
@@ -45,18 +60,29 @@ sealed interface Term {
 
         @Override
         public @Nullable String text(Headers headers) {
+            return value(headers) instanceof String text ? text : null;
+        }
+
+        @Override
+        public @Nullable Object value(Headers headers) {
             return headers.get(name);
         }
 
         @Override
         public @Nullable Number number(Headers headers) {
-            String text = headers.get(name);
+            if (headers.isTyped()) {
+                return value(headers) instanceof Number number ? number : null;
+            }
+            String text = text(headers);
             return text == null ? null : Numbers.parse(text);
         }
 
         @Override
         public Truth truth(Headers headers) {
-            String text = headers.get(name);
+            if (headers.isTyped()) {
+                return value(headers) instanceof Boolean flag ? Truth.of(flag) : Truth.UNKNOWN;
+            }
+            String text = text(headers);
             boolean known = "true".equalsIgnoreCase(text) || "false".equalsIgnoreCase(text);
             return known ? Truth.of("true".equalsIgnoreCase(text)) : Truth.UNKNOWN;
         }
@@ -158,6 +184,9 @@ sealed interface Term {
 
         @Override
         public Truth truth(Headers headers) {
+            if (headers.isTyped()) {
+                return typed(left.value(headers), right.value(headers));
+            }
             return switch (as) {
                 case TEXT -> texts(headers);
                 case NUMBER -> numbers(headers);
@@ -167,6 +196,27 @@ sealed interface Term {
                     yield asNumbers == Truth.UNKNOWN ? texts(headers) : asNumbers;
                 }
             };
+        }
+
+        /** JMS 2.0, 3.8.1.1: only like types are compared, and only numbers have an order. */
+        private Truth typed(@Nullable Object one, @Nullable Object other) {
+            if (one == null || other == null) {
+                return Truth.UNKNOWN;
+            }
+            if (one instanceof Number first && other instanceof Number second) {
+                return Truth.of(holdsAsInJava(first, second));
+            }
+            boolean comparable = as != Kind.NUMBER && one.getClass() == other.getClass();
+            return Truth.of(comparable && relation.holds(one.equals(other) ? 0 : 1));
+        }
+
+        /** NaN differs from every number and has no order, and the two zeros are equal. */
+        private boolean holdsAsInJava(Number one, Number other) {
+            if (Double.isNaN(one.doubleValue()) || Double.isNaN(other.doubleValue())) {
+                return relation == Relation.DIFFERENT;
+            }
+            boolean zeros = one.doubleValue() == 0 && other.doubleValue() == 0;
+            return relation.holds(zeros ? 0 : Numbers.compare(one, other));
         }
 
         private Truth texts(Headers headers) {
@@ -202,8 +252,10 @@ sealed interface Term {
 
         @Override
         public Truth truth(Headers headers) {
-            String found = text.text(headers);
-            return found == null ? Truth.UNKNOWN : Truth.of(pattern.matches(found));
+            Object found = text.value(headers);
+            return found == null
+                    ? Truth.UNKNOWN
+                    : Truth.of(found instanceof String string && pattern.matches(string));
         }
     }
 
@@ -215,7 +267,7 @@ sealed interface Term {
 
         @Override
         public Truth truth(Headers headers) {
-            return Truth.of(header.text(headers) == null);
+            return Truth.of(header.value(headers) == null);
         }
     }
 

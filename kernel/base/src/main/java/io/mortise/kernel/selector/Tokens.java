@@ -149,6 +149,9 @@ final class Tokens {
             next += peek(1) == '+' || peek(1) == '-' ? 2 : 1;
             digits();
         }
+        if ("lLfFdD".indexOf(peek(0)) >= 0) {
+            next++;
+        }
         if (next < source.length() && inName(source.charAt(next))) {
             throw fault("a number is directly followed by '" + source.charAt(next) + "'");
         }

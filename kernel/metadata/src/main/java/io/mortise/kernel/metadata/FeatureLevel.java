@@ -63,7 +63,12 @@ public enum FeatureLevel {
     RELAYED_GREETINGS(13, 5),
 
     /** Broker nodes report the traffic of their clients. */
-    TRAFFIC_REPORTS(14, 5);
+    TRAFFIC_REPORTS(14, 5),
+
+    /**
+     * AMQP 1.0: records may have the headers {@code m.b} and {@code m.t}, and selectors are typed.
+     */
+    AMQP_1_0(15, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

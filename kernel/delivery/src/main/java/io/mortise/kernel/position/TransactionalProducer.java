@@ -105,7 +105,7 @@ public final class TransactionalProducer {
      * Returns a stage that completes when records may be written after the last transaction's
      * markers.
      */
-    synchronized CompletionStage<Void> placed() {
+    public synchronized CompletionStage<Void> placed() {
         return last.placed();
     }
 

@@ -102,11 +102,16 @@ final class ClientThrottle {
             }
             return false;
         }
+        charge(message);
+        return true;
+    }
+
+    /** Counts a published message and charges it to the tenant's rate. */
+    void charge(Message message) {
         meter.published(message.address(), message.payload().readableBytes());
         if (quota.isLimited()) {
             publishing.charge(sizeBytes(message.address(), message.payload(), message.headers()));
         }
-        return true;
     }
 
     boolean holdsDeliveries() {

@@ -3,6 +3,7 @@
 package io.mortise.kernel.admission;
 
 import io.mortise.kernel.runtime.PluginResources;
+import io.mortise.kernel.runtime.PublisherDecorator;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Function;
 
 /** The publisher of an admitted client. Confined to the connection's event loop. */
-final class ThrottledPublisher implements Publisher {
+final class ThrottledPublisher implements Publisher, PublisherDecorator {
     private final ClientThrottle throttle;
     private final Runnable onPublishable;
     private final Publisher publisher;
@@ -54,6 +55,14 @@ final class ThrottledPublisher implements Publisher {
         if (throttle.admit(message, callback)) {
             publisher.publishAuthorized(message, callback);
         }
+    }
+
+    /** The rate refuses nothing here, because a client cannot pause within its commit. */
+    @Override
+    public Publisher admitTransactional(Message message) {
+        throttle.requireAdmitted();
+        throttle.charge(message);
+        return publisher;
     }
 
     @Override

@@ -12,10 +12,8 @@ import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.queue.offset.QueuedMessage;
-import io.mortise.kernel.transaction.GatheredTransaction.Batch;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
@@ -24,9 +22,12 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
  */
 final class Committer {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MARKER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final DeliveryServices services;
     private final Positions positions;
@@ -64,13 +66,27 @@ final class Committer {
     }
 
     /** Commits a transaction. The stage fails only if the transaction certainly did not commit. */
-    CompletionStage<Void> commit(
-            Map<PartitionKey, Batch> batches, List<QueuedMessage> acknowledged) {
+    CompletionStage<Void> commit(TransactionBatches batches, List<QueuedMessage> acknowledged) {
         return begun().thenCompose(TransactionalProducer::begin)
                 .thenCompose(
                         transaction ->
                                 write(transaction, batches)
-                                        .thenCompose(_ -> decide(transaction, acknowledged)));
+                                        .thenCompose(_ -> decide(transaction, acknowledged)))
+                .thenCompose(_ -> awaitMarkers());
+    }
+
+    /**
+     * Waits until the markers have offsets, so that the client's next records follow them. They
+     * have them at once unless a log is full or unavailable. The transaction is committed in any
+     * case, so the wait is bounded.
+     */
+    private CompletionStage<Void> awaitMarkers() {
+        CompletableFuture<Void> placed =
+                Objects.requireNonNull(producer).placed().toCompletableFuture().copy();
+        if (!placed.isDone()) {
+            services.scheduler().schedule(() -> placed.complete(null), MARKER_WAIT_NANOS);
+        }
+        return placed;
     }
 
     private CompletionStage<TransactionalProducer> begun() {
@@ -86,20 +102,10 @@ final class Committer {
                                 });
     }
 
-    private CompletionStage<Void> write(Transaction transaction, Map<PartitionKey, Batch> batches) {
+    private CompletionStage<Void> write(Transaction transaction, TransactionBatches batches) {
         return transaction
-                .enlist(batches.keySet())
-                .thenCompose(
-                        _ ->
-                                CompletableFuture.allOf(
-                                        batches.entrySet().stream()
-                                                .map(
-                                                        it ->
-                                                                append(
-                                                                        transaction,
-                                                                        it.getKey(),
-                                                                        it.getValue()))
-                                                .toArray(CompletableFuture<?>[]::new)))
+                .enlist(batches.partitions())
+                .thenCompose(_ -> appendAll(transaction, batches))
                 .whenComplete(
                         (_, failed) -> {
                             if (failed != null) {
@@ -108,40 +114,59 @@ final class Committer {
                         });
     }
 
-    private CompletableFuture<Void> append(Transaction transaction, PartitionKey to, Batch batch) {
-        batch.builder().finish(transaction.producerId(), transaction.epoch());
-        var durable = new CompletableFuture<Void>();
-        append(to, batch.bytes(), durable);
-        return durable;
+    private record Append(ByteBuf batch, CompletableFuture<Void> durable) {}
+
+    private CompletionStage<Void> appendAll(Transaction transaction, TransactionBatches batches) {
+        List<CompletableFuture<Void>> durable = new ArrayList<>();
+        for (PartitionKey to : batches.partitions()) {
+            var remaining = new ArrayDeque<Append>();
+            for (ByteBuf batch :
+                    batches.finish(to, transaction.producerId(), transaction.epoch())) {
+                var append = new Append(batch, new CompletableFuture<>());
+                remaining.add(append);
+                durable.add(append.durable);
+            }
+            append(to, remaining);
+        }
+        return CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new));
     }
 
-    private void append(PartitionKey to, ByteBuf batch, CompletableFuture<Void> durable) {
+    /** Appends batches in order, without waiting for one to be durable before the next. */
+    private void append(PartitionKey to, ArrayDeque<Append> remaining) {
         Topic topic = services.topics().find(to.topic());
         Partition log = topic == null ? null : topic.partition(to.index());
         if (log == null) {
-            durable.completeExceptionally(
+            Refusal missing =
                     topic == null
-                            ? new RefusedException(
+                            ? new Refusal(
                                     Reason.UNKNOWN_TOPIC, "a topic of the transaction was deleted")
-                            : new RefusedException(
+                            : new Refusal(
                                     Reason.NOT_READY,
-                                    topic.name() + "-" + to.index() + " is not open"));
+                                    topic.name() + "-" + to.index() + " is not open");
+            remaining.forEach(it -> end(it.durable, missing));
             return;
         }
         Executor aside = services.scheduler()::execute;
-        Refusal refusal =
-                log.append(
-                                batch,
-                                -1,
-                                Partition.Origin.BROKER,
-                                AckLevel.DURABLE,
-                                aside,
-                                it -> end(durable, it))
-                        .refusal();
-        if (refusal != null && refusal.reason() == Reason.BUSY) {
-            log.onCapacity(aside, () -> append(to, batch, durable));
-        } else if (refusal != null) {
-            end(durable, refusal);
+        while (!remaining.isEmpty()) {
+            Append next = remaining.element();
+            Refusal refusal =
+                    log.append(
+                                    next.batch,
+                                    -1,
+                                    Partition.Origin.BROKER,
+                                    AckLevel.DURABLE,
+                                    aside,
+                                    it -> end(next.durable, it))
+                            .refusal();
+            if (refusal == null) {
+                remaining.remove();
+            } else if (refusal.reason() == Reason.BUSY) {
+                log.onCapacity(aside, () -> append(to, remaining));
+                return;
+            } else {
+                remaining.forEach(it -> end(it.durable, refusal));
+                return;
+            }
         }
     }
 

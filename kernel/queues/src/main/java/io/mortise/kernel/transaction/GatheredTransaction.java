@@ -2,23 +2,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.transaction;
 
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.loop.RoutingPublisher;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.RoutedRecord;
 import io.mortise.kernel.queue.core.ReservedMessages;
 import io.mortise.kernel.record.BatchBuilder;
-import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderEncoder;
+import io.mortise.kernel.runtime.PublisherDecorator;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.record.Header;
-import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.transaction.Transaction;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,31 +34,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Buffers a plugin's transaction until the commit: one record batch per partition and the delivery
- * tags to acknowledge.
+ * Buffers a plugin's transaction until the commit: its records and the delivery tags to
+ * acknowledge.
  */
 final class GatheredTransaction implements Transaction {
+    /** Topics are created through the publisher's event loop, which may end before that is done. */
+    private static final long CREATION_TIMEOUT_SECONDS = 30;
+
     private final PluginTransactions transactions;
-    private final Clock clock;
-    private final Map<PartitionKey, Batch> batches = new LinkedHashMap<>();
+    private final DeliveryServices services;
+    private final TransactionBatches batches = new TransactionBatches();
+
+    /** The first record whose topic was being created, and all later ones. */
+    private final ArrayDeque<CompletableFuture<RoutedRecord>> waiting = new ArrayDeque<>(0);
+
     private final Map<QueueConsumer, Set<Long>> tags = new LinkedHashMap<>();
     private long bytes;
     private boolean committing;
 
-    /** The records for one partition. The batch is finished once the producer ID is known. */
-    record Batch(BatchBuilder builder, ByteBuf bytes) {
-        static Batch begin() {
-            var batch = new Batch(new BatchBuilder(), Unpooled.buffer());
-            batch.builder.begin(batch.bytes, BatchFormat.BROKER_BUILT | BatchFormat.TRANSACTIONAL);
-            return batch;
-        }
-    }
-
-    GatheredTransaction(PluginTransactions transactions, Clock clock) {
+    GatheredTransaction(PluginTransactions transactions, DeliveryServices services) {
         this.transactions = transactions;
-        this.clock = clock;
+        this.services = services;
     }
 
     @Override
@@ -65,27 +73,72 @@ final class GatheredTransaction implements Transaction {
             throw new RefusedException(
                     Reason.INVALID_REQUEST, topic.name() + " has no partition " + partition);
         }
+        long size = checkSize(key == null ? 0 : key.length, value, headers);
         ByteBuf encoded = Unpooled.buffer(0);
         headers.forEach(header -> HeaderEncoder.write(encoded, header.name(), header.value()));
-        int size =
-                BatchBuilder.maxRecordBytes(
-                        key == null ? 0 : key.length,
-                        value == null ? 0 : value.readableBytes(),
-                        encoded.readableBytes());
+        var record =
+                new RoutedRecord(
+                        new PartitionKey(topic.id(), partition),
+                        key == null ? null : Unpooled.copiedBuffer(key),
+                        value == null ? null : Unpooled.wrappedBuffer(ByteBufUtil.getBytes(value)),
+                        encoded,
+                        headers.size());
+        add(CompletableFuture.completedFuture(record), size);
+    }
+
+    @Override
+    public void publish(Publisher publisher, Message message) {
+        route(publisher, message, false);
+    }
+
+    @Override
+    public void publishAuthorized(Publisher publisher, Message message) {
+        route(publisher, message, true);
+    }
+
+    private void route(Publisher publisher, Message message, boolean isAuthorized) {
+        try {
+            checkOpen();
+            long size =
+                    checkSize(
+                            message.address().bytes().length, message.payload(), message.headers());
+            Publisher inner = publisher;
+            while (inner instanceof PublisherDecorator decorator) {
+                inner = decorator.admitTransactional(message);
+            }
+            if (!(inner instanceof RoutingPublisher routing)) {
+                throw new IllegalArgumentException(
+                        "a transaction needs the publisher that the broker returned, not a "
+                                + inner.getClass().getName());
+            }
+            add(routing.route(message, isAuthorized), size);
+        } finally {
+            message.payload().release();
+        }
+    }
+
+    /** Returns the bytes that a record counts for, or throws if it does not fit. */
+    private long checkSize(int keyBytes, @Nullable ByteBuf value, List<Header> headers) {
+        long size = BatchBuilder.maxRecordBytes(keyBytes, 0, 0);
+        size += value == null ? 0 : value.readableBytes();
+        for (Header header : headers) {
+            size += 2L + ByteBufUtil.utf8Bytes(header.name()) + header.value().length;
+        }
         if (bytes + size > MAX_BYTES) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
                     "the transaction exceeds the maximum size of " + MAX_BYTES + " bytes");
         }
+        return size;
+    }
+
+    private void add(CompletableFuture<RoutedRecord> record, long size) {
         bytes += size;
-        batches.computeIfAbsent(new PartitionKey(topic.id(), partition), _ -> Batch.begin())
-                .builder
-                .append(
-                        clock.wallMillis(),
-                        key == null ? null : Unpooled.wrappedBuffer(key),
-                        value,
-                        encoded,
-                        headers.size());
+        if (waiting.isEmpty() && record.state() == Future.State.SUCCESS) {
+            batches.add(record.resultNow(), services.clock().wallMillis());
+        } else {
+            waiting.add(record);
+        }
     }
 
     @Override
@@ -102,14 +155,44 @@ final class GatheredTransaction implements Transaction {
                 tags.entrySet().stream()
                         .map(each -> ReservedMessages.of(each.getKey(), each.getValue()))
                         .toList();
+        CompletionStage<TransactionBatches> routed = awaitTopics();
         return CompletableFuture.allOf(reserving.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(
                         _ ->
                                 transactions.commit(
-                                        batches,
+                                        routed,
                                         reserving.stream()
                                                 .map(CompletableFuture::resultNow)
                                                 .toList()));
+    }
+
+    private CompletionStage<TransactionBatches> awaitTopics() {
+        if (waiting.isEmpty()) {
+            return CompletableFuture.completedFuture(batches);
+        }
+        CompletableFuture<Void> all =
+                CompletableFuture.allOf(waiting.toArray(CompletableFuture<?>[]::new));
+        var late =
+                new Refusal(
+                        Reason.NOT_READY,
+                        "a topic of the transaction was not created within "
+                                + CREATION_TIMEOUT_SECONDS
+                                + " s");
+        Registration timeout =
+                services.scheduler()
+                        .schedule(
+                                () -> all.completeExceptionally(late.asException()),
+                                TimeUnit.SECONDS.toNanos(CREATION_TIMEOUT_SECONDS));
+        return all.whenComplete((_, _) -> timeout.close())
+                .thenApply(
+                        _ -> {
+                            while (!waiting.isEmpty()) {
+                                batches.add(
+                                        waiting.remove().resultNow(),
+                                        services.clock().wallMillis());
+                            }
+                            return batches;
+                        });
     }
 
     private void checkOpen() {

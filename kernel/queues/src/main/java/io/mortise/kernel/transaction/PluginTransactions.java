@@ -4,13 +4,11 @@ package io.mortise.kernel.transaction;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.SerialExecutor;
-import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.queue.core.ReservedMessages;
 import io.mortise.kernel.queue.offset.QueuedMessage;
-import io.mortise.kernel.transaction.GatheredTransaction.Batch;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.transaction.Transaction;
@@ -100,11 +98,25 @@ public final class PluginTransactions {
 
     /** Begins an empty transaction. */
     public Transaction begin() {
-        return new GatheredTransaction(this, services.clock());
+        return new GatheredTransaction(this, services);
     }
 
+    /**
+     * Commits once all records have their partitions, or returns the messages if one is refused.
+     */
     CompletionStage<Void> commit(
-            Map<PartitionKey, Batch> batches, List<ReservedMessages> reserved) {
+            CompletionStage<TransactionBatches> routed, List<ReservedMessages> reserved) {
+        return routed.whenComplete(
+                        (_, failed) -> {
+                            if (failed != null) {
+                                end(reserved, false);
+                            }
+                        })
+                .thenCompose(batches -> commit(batches, reserved));
+    }
+
+    private CompletionStage<Void> commit(
+            TransactionBatches batches, List<ReservedMessages> reserved) {
         var outcome = new CompletableFuture<Void>();
         if (!reserved.stream().allMatch(ReservedMessages::complete)) {
             end(reserved, false);
@@ -114,6 +126,10 @@ public final class PluginTransactions {
                             "a message that the transaction acknowledges is no longer held by its"
                                     + " consumer"));
             return outcome;
+        }
+        if (batches.partitions().isEmpty()
+                && reserved.stream().allMatch(it -> it.durableMessages().isEmpty())) {
+            return end(reserved, true).thenAccept(_ -> {}); // There is nothing to store.
         }
         lane.execute(
                 () -> {
@@ -125,11 +141,11 @@ public final class PluginTransactions {
 
     private void commit(
             Committer committer,
-            Map<PartitionKey, Batch> batches,
+            TransactionBatches batches,
             List<ReservedMessages> reserved,
             CompletableFuture<Void> outcome) {
         List<QueuedMessage> messages =
-                reserved.stream().flatMap(it -> it.messages().stream()).toList();
+                reserved.stream().flatMap(it -> it.durableMessages().stream()).toList();
         committer
                 .commit(batches, messages)
                 .whenComplete(

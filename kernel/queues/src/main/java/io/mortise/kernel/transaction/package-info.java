@@ -5,8 +5,9 @@
  * queue messages. The entry point is {@link io.mortise.kernel.transaction.PluginTransactions}. See
  * docs/internals/transactions.md.
  *
- * <p>Imports {@code delivery}, {@code delivery.message}, {@code position}, {@code queue}, {@code
- * queue.core}, {@code queue.offset}, {@code record}.
+ * <p>Imports {@code delivery}, {@code delivery.loop}, {@code delivery.message}, {@code
+ * delivery.publish}, {@code position}, {@code queue}, {@code queue.core}, {@code queue.offset},
+ * {@code record}, {@code runtime}.
  *
  * <ul>
  *   <li>A message leaves its queue if and only if the records of its transaction are committed,

@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Topic;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 
 /** The destination of all addresses with the same first level. Confined to one event loop. */
 public final class TopicRoute {
@@ -22,6 +23,12 @@ public final class TopicRoute {
 
     public final String firstLevel;
     public final ArrayDeque<Publish> waiting = new ArrayDeque<>(0);
+
+    /**
+     * Completes on the event loop when a route that had to wait for its topic is ready or refused.
+     */
+    public final CompletableFuture<Void> resolved = new CompletableFuture<>();
+
     public State state;
     public boolean catchAll;
 

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.feed.Subscriber;
 import io.mortise.kernel.delivery.publish.AuthorizedPublishing;
 import io.mortise.kernel.delivery.publish.ExemptHolding;
+import io.mortise.kernel.delivery.publish.RoutedRecord;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
@@ -18,6 +19,7 @@ import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -96,12 +98,7 @@ public final class ClientPublisher implements PublishingClient {
      * exempt, and so are the broker's own messages, such as dead letters.
      */
     public boolean admit(Message message, @Nullable PublishCallback callback) {
-        Principal principal = principal();
-        boolean deletes = message.retained() && !message.payload().isReadable();
-        if (client.checksStorage() || deletes || principal.isBroker()) {
-            return true;
-        }
-        Refusal full = context.delivery.services().storageQuota().check(principal.tenant());
+        Refusal full = checkStorage(message);
         if (full == null) {
             return true;
         }
@@ -110,6 +107,25 @@ public final class ClientPublisher implements PublishingClient {
             context.turn.loop().execute(() -> callback.completed(full));
         }
         return false;
+    }
+
+    private @Nullable Refusal checkStorage(Message message) {
+        Principal principal = principal();
+        boolean deletes = message.retained() && !message.payload().isReadable();
+        return client.checksStorage() || deletes || principal.isBroker()
+                ? null
+                : context.delivery.services().storageQuota().check(principal.tenant());
+    }
+
+    /** See {@link RoutingPublisher#route}. */
+    CompletableFuture<RoutedRecord> route(Message message, boolean isAuthorized) {
+        Refusal full = checkStorage(message);
+        if (full != null) {
+            throw full.asException();
+        }
+        return context.publisher()
+                .transactional()
+                .route(isAuthorized ? withoutRules() : this, message);
     }
 
     /** See {@link io.mortise.spi.broker.Publisher#admitDelayed}. */

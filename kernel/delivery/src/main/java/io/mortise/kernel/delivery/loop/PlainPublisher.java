@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery.loop;
 
+import io.mortise.kernel.delivery.publish.RoutedRecord;
 import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -14,10 +15,12 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Publishes for a client that has no session. Confined to the client's event loop. */
-final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPublisher.Client {
+final class PlainPublisher
+        implements io.mortise.spi.broker.Publisher, RoutingPublisher, ClientPublisher.Client {
     private static final Refusal RETAINED =
             new Refusal(
                     Reason.INVALID_REQUEST,
@@ -91,6 +94,17 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
         } else {
             publisher.publishAuthorized(message, callback);
         }
+    }
+
+    @Override
+    public CompletableFuture<RoutedRecord> route(Message message, boolean isAuthorized) {
+        if (closed) {
+            throw new IllegalStateException("the publisher is closed");
+        }
+        if (message.retained()) {
+            throw RETAINED.asException();
+        }
+        return publisher.route(message, isAuthorized);
     }
 
     private void refuse(Message message, @Nullable PublishCallback callback) {

@@ -89,6 +89,12 @@ public final class MessageHeaders {
         }
     }
 
+    /** Adds a due time to the headers of a message that has none. */
+    public void addDue(long millis) {
+        dueMillis = millis;
+        add(HeaderNames.DUE.getBytes(US_ASCII), Unpooled.copyLong(millis).array());
+    }
+
     private void add(byte[] name, byte[] value) {
         HeaderEncoder.write(bytes, name, value);
         count++;

@@ -50,6 +50,7 @@ public final class Publisher {
     private final TenantId tenant;
     private final LoopTurn turn;
     private final TopicRoutes routes;
+    private final TransactionalPublishes transactional;
     private final RetainedSink retained;
     private final RetainedBacklog retainedBacklog;
     private final UnstoredFanout unstored;
@@ -79,6 +80,11 @@ public final class Publisher {
                         ? null
                         : new DelayedPublishes(services.held(), services, retained, turn);
         this.routes = new TopicRoutes(services, tenant, turn, this);
+        this.transactional = new TransactionalPublishes(services, routes);
+    }
+
+    public TransactionalPublishes transactional() {
+        return transactional;
     }
 
     /**
@@ -210,7 +216,7 @@ public final class Publisher {
         }
     }
 
-    private static Placement place(Address address, TopicRoute route, int firstLevelEnd) {
+    static Placement place(Address address, TopicRoute route, int firstLevelEnd) {
         byte[] bytes = address.bytes();
         int keyFrom = keyFrom(bytes, firstLevelEnd, route.catchAll);
         int keyLength = keyLength(bytes, firstLevelEnd, route.catchAll);

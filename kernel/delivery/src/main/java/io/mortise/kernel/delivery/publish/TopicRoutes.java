@@ -227,6 +227,7 @@ public final class TopicRoutes implements Topics.TopicListener {
             return; // the catch-all topic is now being created
         }
         publisher.resumePublish(route);
+        route.resolved.complete(null);
     }
 
     /** Converts the failure of a stage to a refusal. */

@@ -51,9 +51,9 @@ public final class ReservedMessages {
         return complete;
     }
 
-    /** Returns the reserved messages. */
-    public List<QueuedMessage> messages() {
-        return messages;
+    /** Returns the reserved messages if their queue survives a restart, and otherwise none. */
+    public List<QueuedMessage> durableMessages() {
+        return queue.writer().durable() ? messages : List.of();
     }
 
     /**
@@ -74,9 +74,13 @@ public final class ReservedMessages {
                                     .whenDurable(
                                             refusal ->
                                                     noted.complete(
-                                                            refusal == null && !queue.ended()));
+                                                            refusal == null && !mayBeUnstored()));
                         });
         return noted;
+    }
+
+    private boolean mayBeUnstored() {
+        return queue.ended() && queue.writer().durable();
     }
 
     private void end(MessageSource source, QueuedMessage message, boolean acknowledge) {

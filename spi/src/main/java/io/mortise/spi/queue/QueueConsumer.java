@@ -68,7 +68,16 @@ public interface QueueConsumer {
      */
     CompletionStage<Void> settled();
 
-    /** Changes the maximum number of unsettled messages for this consumer. */
+    /**
+     * Changes the maximum number of unsettled messages for this consumer. With 0 it is offered
+     * none, but still counts as a consumer.
+     *
+     * <p>A message that the listener declines may be overtaken on its way to another consumer. A
+     * protocol with credit avoids that by setting exactly the unsettled messages plus the credit,
+     * even if that is 0, and by lowering the value before it settles a message. A consumer of
+     * {@link Queue#consumeReadable} or {@link Queue#consumeSelected} can start without credit:
+     * attach it with a prefetch of 1, and set 0 in the same task.
+     */
     void prefetch(int messages);
 
     /**
@@ -114,7 +123,8 @@ public interface QueueConsumer {
      * Returns a stage that completes on the consumer's event loop once the consumer has been
      * offered all ready messages that it selects and has capacity for. That includes each message
      * whose publish or commit had completed before this call. The stage also completes if the
-     * listener declines a message, or the consumer ends.
+     * listener declines a message, or the consumer ends. It waits at most 3 s for a partition that
+     * is not open, and 30 s in all. It never fails.
      */
     default CompletionStage<Void> caughtUp() {
         return CompletableFuture.completedStage(null); // default for a queue without a log

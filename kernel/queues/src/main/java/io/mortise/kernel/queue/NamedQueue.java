@@ -8,7 +8,9 @@ import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.DeadLetters;
 import io.mortise.kernel.queue.core.Affinity;
+import io.mortise.kernel.queue.core.AttachedBrowser;
 import io.mortise.kernel.queue.core.AttachedConsumer;
+import io.mortise.kernel.queue.core.Attachment;
 import io.mortise.kernel.queue.core.ConsumerEndpoint;
 import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.executor.QueueStateWriter;
@@ -18,13 +20,14 @@ import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.kernel.traffic.Volume;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Address;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueBrowser;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueDelivery;
@@ -32,6 +35,7 @@ import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.Selector;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -74,7 +79,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return reader.writer();
     }
 
-    void begin(Collection<AddressFilter> filters, QueueStateWriter.Confirmation then) {
+    void begin(Collection<QueueFilter> filters, QueueStateWriter.Confirmation then) {
         state().executor().execute(() -> reader.begin(filters, then));
     }
 
@@ -204,7 +209,69 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     @Override
     public QueueConsumer consumeReadable(
             ConsumerSpec consumer, QueueListener listener, Predicate<StoredMessage> readable) {
-        return attach(false, consumer, listener, readable::test, null);
+        return attachReadable(consumer, listener, readable, AttachedConsumer::attach);
+    }
+
+    @Override
+    public QueueConsumer consumeSelected(
+            ConsumerSpec consumer,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            Selector selector) {
+        CompiledSelector compiled = compile(selector);
+        if (!state().isFifo()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "queue '"
+                            + spec().name()
+                            + "' is ordered by key or reads a whole topic, so its consumers cannot"
+                            + " have selectors");
+        }
+        return attachReadable(consumer, listener, readable, it -> it.attach(compiled));
+    }
+
+    private QueueConsumer attachReadable(
+            ConsumerSpec consumer,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            Consumer<AttachedConsumer> attach) {
+        var end = new ConsumerEndpoint(consumer, listener);
+        var attached = new AttachedConsumer(state(), false, end, readable::test, null);
+        // A consumer without credit attaches with a prefetch of 1 in order to be counted, and then
+        // lowers it.
+        boolean defersStart = consumer.prefetch() == 1;
+        if (defersStart) {
+            attached.awaitStart();
+        }
+        connect(end, attached, () -> attach.accept(attached));
+        if (defersStart) {
+            end.startAfterCurrentTask();
+        }
+        return end;
+    }
+
+    @Override
+    public QueueBrowser browse(
+            Executor loop,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            @Nullable Selector selector) {
+        Predicate<StoredMessage> selects =
+                selector == null ? _ -> true : compile(selector)::selects;
+        var end = new ConsumerEndpoint(new ConsumerSpec(loop, 0, 0, false), listener);
+        var browser = new AttachedBrowser(state(), end, selects.and(readable));
+        connect(end, browser, browser::attach);
+        return end;
+    }
+
+    /** Parses a selector, or throws a {@link RefusedException} with its syntax error. */
+    static CompiledSelector compile(Selector selector) {
+        try {
+            return new CompiledSelector(selector);
+        } catch (IllegalArgumentException invalid) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, String.valueOf(invalid.getMessage()));
+        }
     }
 
     /**
@@ -266,19 +333,23 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
             @Nullable Affinity affinity) {
         ConsumerEndpoint end = new ConsumerEndpoint(consumer, listener);
         AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, accepts, affinity);
+        connect(end, attached, attached::attach);
+        return end;
+    }
+
+    private void connect(ConsumerEndpoint end, Attachment attached, Runnable attach) {
         end.attach(attached);
         state().executor()
                 .execute(
                         () -> {
                             Refusal refusal = gone();
                             if (refusal == null) {
-                                attached.attach();
+                                attach.run();
                             } else {
                                 attached.end(refusal);
                             }
                         });
         end.closeWithPlugin();
-        return end;
     }
 
     @Override

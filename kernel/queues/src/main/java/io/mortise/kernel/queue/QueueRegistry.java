@@ -17,6 +17,7 @@ import io.mortise.kernel.queue.store.QueueRecord;
 import io.mortise.kernel.queue.store.RecoveryIndexing;
 import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
@@ -26,9 +27,11 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.Queues;
+import io.mortise.spi.queue.Selector;
 import io.mortise.spi.queue.TopicQueues;
 
 import org.jspecify.annotations.Nullable;
@@ -245,21 +248,49 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     @Override
     public CompletionStage<Declared> declare(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor) {
-        if (spec.name().startsWith(OWN)) {
+        return declareSelecting(spec, withoutSelectors(filters), executor);
+    }
+
+    @Override
+    public CompletionStage<Declared> declareSelecting(
+            QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {
+        String fault =
+                spec.name().startsWith(OWN)
+                        ? "names that begin with $ are reserved for the broker"
+                        : selectorFault(filters);
+        if (fault != null) {
             RepliedStage<Declared> reply = new RepliedStage<>(executor);
-            reply.refuse(
-                    Reason.INVALID_REQUEST,
-                    "queue '"
-                            + spec.name()
-                            + "': names that begin with $ are reserved for the broker");
+            reply.refuse(Reason.INVALID_REQUEST, "queue '" + spec.name() + "': " + fault);
             return reply.stage();
         }
-        return declareAny(spec, filters, executor);
+        return declareChecked(spec, List.copyOf(filters), executor);
+    }
+
+    private static @Nullable String selectorFault(Collection<QueueFilter> filters) {
+        return filters.stream()
+                .map(filter -> CompiledSelector.fault(filter.selector()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static List<QueueFilter> withoutSelectors(Collection<AddressFilter> filters) {
+        return filters.stream().map(QueueFilter::new).toList();
+    }
+
+    @Override
+    public void validate(Selector selector) {
+        var _ = NamedQueue.compile(selector);
     }
 
     /** Declares a queue, also allowing the names that are reserved for the broker. */
     public CompletionStage<Declared> declareAny(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor) {
+        return declareChecked(spec, withoutSelectors(filters), executor);
+    }
+
+    private CompletionStage<Declared> declareChecked(
+            QueueSpec spec, List<QueueFilter> filters, Executor executor) {
         return declare(
                 spec.name(), spec, null, (made, then) -> made.begin(filters, then), executor);
     }

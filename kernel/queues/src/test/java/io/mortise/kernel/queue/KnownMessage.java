@@ -45,6 +45,7 @@ final class KnownMessage {
     @Nullable DeathReason dead;
 
     boolean rejected;
+    boolean givenBack;
 
     /** A consumer had it, alive. */
     boolean delivered;
@@ -70,6 +71,11 @@ final class KnownMessage {
         this.dueMillis = dueMillis;
         this.livesMillis = livesMillis;
         this.priority = priority;
+    }
+
+    /** Returns the value of the header {@code digit}, or 0 if there is none. */
+    int digit() {
+        return address.contains("batch") ? 0 : number % 5;
     }
 
     /** Whether it is in the queue for sure, dead or alive. */

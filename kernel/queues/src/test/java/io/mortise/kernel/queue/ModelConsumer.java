@@ -13,6 +13,7 @@ import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.queue.Selector;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,12 +31,22 @@ final class ModelConsumer implements QueueListener {
     private boolean refused;
     private long lastTag;
 
-    ModelConsumer(QueueModel model, boolean ofDead, int prefetch, int priority) {
+    /** The lowest digit that this consumer selects, or 0 if it has no selector. */
+    private final int minDigit;
+
+    ModelConsumer(QueueModel model, boolean ofDead, int prefetch, int priority, int minDigit) {
+        this.minDigit = minDigit;
         this.model = model;
         this.ofDead = ofDead;
         ConsumerSpec spec = new ConsumerSpec(model.world.loop, prefetch, priority, true);
-        this.consumer =
-                ofDead ? model.queue.consumeDead(spec, this) : model.queue.consume(spec, this);
+        if (minDigit > 0) {
+            this.consumer =
+                    model.queue.consumeSelected(
+                            spec, this, _ -> true, new Selector("digit >= " + minDigit));
+        } else {
+            this.consumer =
+                    ofDead ? model.queue.consumeDead(spec, this) : model.queue.consume(spec, this);
+        }
     }
 
     @Override
@@ -51,7 +62,11 @@ final class ModelConsumer implements QueueListener {
         assertThat(known.done).as(payload + " was done with").isFalse();
         assertThat(known.with).as(payload + " is with another one").isNull();
         assertThat(delivery.tag()).isGreaterThan(lastTag);
+        assertThat(known.digit()).as(payload + " is selected").isGreaterThanOrEqualTo(minDigit);
         if (!known.crashed) {
+            assertThat(delivery.acquiredBefore())
+                    .as(payload)
+                    .isEqualTo(known.returns > 0 || known.givenBack);
             assertThat(delivery.returns()).as(payload).isEqualTo(known.returns);
             assertThat(delivery.redelivered()).as(payload).isEqualTo(known.returns > 0);
         }
@@ -154,6 +169,7 @@ final class ModelConsumer implements QueueListener {
                     }
                 }
                 case 6 -> renew(tag, model.random.nextInt(-1, 60));
+                case 7 -> giveBack(tag);
                 default -> {
                     // later
                 }
@@ -167,6 +183,15 @@ final class ModelConsumer implements QueueListener {
             if (millis == 0) {
                 end(tag, false);
             }
+        }
+    }
+
+    private void giveBack(long tag) {
+        if (model.selects && has.containsKey(tag)) {
+            consumer.giveBack(tag);
+            KnownMessage known = has.remove(tag);
+            known.with = null;
+            known.givenBack = true;
         }
     }
 

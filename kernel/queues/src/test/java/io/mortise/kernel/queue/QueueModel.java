@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** One queue, and a plain list of what it has to hold, under random operations from a seed. */
 final class QueueModel implements ModelTransactions.Outcome {
@@ -85,6 +86,10 @@ final class QueueModel implements ModelTransactions.Outcome {
     /** No time to live has started later than this. */
     private long latestStartMillis;
 
+    /** True if consumers have selectors and give messages back, and a browser is attached. */
+    boolean selects;
+
+    private @Nullable TestBrowser browser;
     private int published;
     private @Nullable ModelTransactions transactions;
 
@@ -219,6 +224,46 @@ final class QueueModel implements ModelTransactions.Outcome {
         for (ModelConsumer consumer : List.copyOf(consumers)) {
             consumer.act();
         }
+        if (selects) {
+            browse(random.nextInt(3));
+        }
+    }
+
+    private TestBrowser browse(int credit) {
+        browser = browser == null ? new TestBrowser(world, queue, null) : browser;
+        browser.grant(credit);
+        return browser;
+    }
+
+    /**
+     * The browser has seen every remaining message, and a selector gets all of its own in order.
+     */
+    private void finishSelecting() {
+        TestBrowser seen = browse(1_000_000);
+        world.await(seen.browser.caughtUp());
+        assertThat(seen.payloads).doesNotHaveDuplicates();
+        if (ordered) {
+            return;
+        }
+        var selecting = new ModelConsumer(this, false, 1_000_000, 0, 2);
+        selecting.patient = true;
+        world.await(selecting.consumer.caughtUp());
+        assertInOrder(selecting);
+        ModelConsumer rest = patient(false);
+        world.await(rest.consumer.caughtUp());
+        assertThat(rest.got).allMatch(it -> it.digit() < 2);
+        assertThat(Stream.concat(selecting.got.stream(), rest.got.stream()))
+                .allMatch(it -> seen.payloads.contains(it.payload));
+        selecting.close();
+        rest.close();
+    }
+
+    private void assertInOrder(ModelConsumer consumer) {
+        assertThat(consumer.got.stream().map(it -> -Math.min(it.priority, maxPriority)).toList())
+                .isSorted();
+        if (isFifo()) {
+            assertThat(consumer.got.stream().map(it -> it.number).toList()).isSorted();
+        }
     }
 
     private boolean matched(String topic, int number) {
@@ -276,7 +321,8 @@ final class QueueModel implements ModelTransactions.Outcome {
         if (consumers.size() < 6) {
             boolean ofDead = random.nextInt(4) == 0;
             int prefetch = 1 + random.nextInt(10);
-            consumers.add(new ModelConsumer(this, ofDead, prefetch, random.nextInt(3)));
+            int minDigit = selects && !ofDead && !ordered ? random.nextInt(5) : 0;
+            consumers.add(new ModelConsumer(this, ofDead, prefetch, random.nextInt(3), minDigit));
         }
     }
 
@@ -420,6 +466,7 @@ final class QueueModel implements ModelTransactions.Outcome {
         world.crash();
         postponeDeliverable();
         consumers.clear();
+        browser = null;
         all.values().forEach(KnownMessage::crash);
         queue = world.find("q");
         assertThat(queue.spec().options()).isEqualTo(options);
@@ -441,6 +488,9 @@ final class QueueModel implements ModelTransactions.Outcome {
                         .withKeepsDead(keepsDead)
                         .withMaxPriority(maxPriority)
                         .withOrderedByKey(ordered));
+        if (selects) {
+            finishSelecting();
+        }
         ModelConsumer last = patient(false);
         ModelConsumer undertaker = patient(true);
         world.run(1_000);
@@ -451,11 +501,7 @@ final class QueueModel implements ModelTransactions.Outcome {
                         .isTrue();
             }
         }
-        assertThat(last.got.stream().map(it -> -Math.min(it.priority, maxPriority)).toList())
-                .isSorted();
-        if (isFifo()) {
-            assertThat(last.got.stream().map(it -> it.number).toList()).isSorted();
-        }
+        assertInOrder(last);
         last.consumer.acknowledgeUpTo(Long.MAX_VALUE);
         undertaker.consumer.acknowledgeUpTo(Long.MAX_VALUE);
         assertEmpty(1);
@@ -468,7 +514,7 @@ final class QueueModel implements ModelTransactions.Outcome {
     }
 
     private ModelConsumer patient(boolean ofDead) {
-        ModelConsumer made = new ModelConsumer(this, ofDead, 1_000_000, 0);
+        ModelConsumer made = new ModelConsumer(this, ofDead, 1_000_000, 0, 0);
         made.patient = true;
         consumers.add(made);
         return made;

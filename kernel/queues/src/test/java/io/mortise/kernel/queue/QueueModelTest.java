@@ -16,8 +16,24 @@ class QueueModelTest {
     /** Seeds from here on write transactions, too. */
     private static final int WITH_TRANSACTIONS = 100_000;
 
+    /**
+     * Seeds from here on use selectors and a browser, and give messages back. Every fourth has
+     * transactions.
+     */
+    private static final int WITH_SELECTORS = 300_000;
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 101, 201, 301, WITH_TRANSACTIONS, 2 * WITH_TRANSACTIONS})
+    @ValueSource(
+            ints = {
+                1,
+                101,
+                201,
+                301,
+                WITH_TRANSACTIONS,
+                2 * WITH_TRANSACTIONS,
+                WITH_SELECTORS,
+                WITH_SELECTORS + 50_000
+            })
     void agreesWithAPlainList(int first) {
         Long only = Long.getLong("queue.seed");
         for (long seed = first; seed < first + Integer.getInteger("queue.seeds", 25); seed++) {
@@ -30,7 +46,9 @@ class QueueModelTest {
     private static void run(long seed) {
         try {
             var model = new QueueModel(seed);
-            (seed < WITH_TRANSACTIONS ? model : model.withTransactions()).run();
+            model.selects = seed >= WITH_SELECTORS;
+            boolean transacts = model.selects ? seed % 4 == 0 : seed >= WITH_TRANSACTIONS;
+            (transacts ? model.withTransactions() : model).run();
         } catch (AssertionError | RuntimeException failed) {
             throw new AssertionError("seed " + seed + ": " + failed.getMessage(), failed);
         }

@@ -227,6 +227,18 @@ final class QueueWorld {
         }
     }
 
+    /**
+     * Publishes numbers as the payload and as the header {@code n}, and waits until they are
+     * durable.
+     */
+    void publishedNumbers(String address, int from, int to) {
+        for (int i = from; i < to; i++) {
+            String number = Integer.toString(i);
+            publish(address, number, List.of(new Header("n", number.getBytes(UTF_8))), null);
+        }
+        run(100);
+    }
+
     /** Publishes, and waits until it is durable. */
     void published(String address, String... payloads) {
         int[] missing = {payloads.length};

@@ -7,12 +7,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.queue.Selector;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,21 @@ final class TestConsumer implements QueueListener {
     /** One that may not read everything. */
     TestConsumer(QueueWorld world, NamedQueue queue, int prefetch, Predicate<Address> readable) {
         consumer = queue.consume(new ConsumerSpec(world.loop, prefetch, 0, true), this, readable);
+    }
+
+    TestConsumer(QueueWorld world, Queue queue, int prefetch, String selector) {
+        this(queue, new ConsumerSpec(world.loop, prefetch, 0, true), _ -> true, selector);
+    }
+
+    TestConsumer(
+            Queue queue,
+            ConsumerSpec spec,
+            Predicate<StoredMessage> readable,
+            @Nullable String selector) {
+        consumer =
+                selector == null
+                        ? queue.consumeReadable(spec, this, readable)
+                        : queue.consumeSelected(spec, this, readable, new Selector(selector));
     }
 
     private TestConsumer(QueueWorld world, Queue queue) {

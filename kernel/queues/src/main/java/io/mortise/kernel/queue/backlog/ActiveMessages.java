@@ -260,6 +260,11 @@ public final class ActiveMessages extends MessageSource {
         return first && !queue().full();
     }
 
+    @Override
+    public boolean isExpired(RecordView record) {
+        return isExpired(record, true);
+    }
+
     /**
      * Returns true if a message's time to live has passed.
      *
@@ -466,11 +471,15 @@ public final class ActiveMessages extends MessageSource {
             taken = dispatcher().consumers().give(holder, this, record);
         }
         if (taken && from != null) {
-            from.remove(record.offset());
-            endDispatchTime(record);
+            delivered(from, record);
         }
-
         return taken;
+    }
+
+    @Override
+    public void delivered(ReadyQueue line, RecordView record) {
+        line.remove(record.offset());
+        endDispatchTime(record);
     }
 
     @Override
@@ -480,7 +489,10 @@ public final class ActiveMessages extends MessageSource {
 
     @Override
     public boolean plain() {
-        return messageAttributes == null && order == null && inFlight.returns().isEmpty();
+        return messageAttributes == null
+                && order == null
+                && !inFlight.hasHistory()
+                && !dispatcher().scans().hasBrowsers();
     }
 
     @Override
@@ -495,6 +507,7 @@ public final class ActiveMessages extends MessageSource {
     }
 
     private void forget(long offset) {
+        dispatcher().scans().forget(this, offset);
         if (messageAttributes != null) {
             messageAttributes.forget(offset);
         }
@@ -564,6 +577,11 @@ public final class ActiveMessages extends MessageSource {
     }
 
     @Override
+    public boolean wasGivenBack(long offset) {
+        return inFlight.wasGivenBack(offset);
+    }
+
+    @Override
     public @Nullable DeathReason death(long offset) {
         return null;
     }
@@ -591,7 +609,7 @@ public final class ActiveMessages extends MessageSource {
             return;
         }
         queue().limits().inFlight(-1);
-        boolean counts = how != ReturnReason.UNSEEN;
+        boolean counts = how.isCounted();
         int limit = options().deliveryLimit();
         if (counts && limit >= 0 && inFlight.counted(offset) >= limit) {
             die(offset, DeathReason.DELIVERY_LIMIT);
@@ -599,6 +617,8 @@ public final class ActiveMessages extends MessageSource {
         }
         if (counts) {
             countReturn(offset);
+        } else if (how == ReturnReason.GIVEN_BACK) {
+            inFlight.markGivenBack(offset);
         } else if (inFlight.returns(offset) == 0) {
             resumeDispatchTime(offset);
         }

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * The state of one queue in all its partitions. Most queues have no messages in most partitions
@@ -105,9 +106,12 @@ public final class Backlogs {
         return busy.values();
     }
 
-    /** Returns the backlogs that may have messages, including idle ones with unread records. */
-    public Collection<Backlog> current() {
-        wake(it -> it.feed().committed() < it.feed().visibleEnd());
+    /**
+     * Returns the backlogs that may have messages, including idle ones with unread records below
+     * {@code end}.
+     */
+    public Collection<Backlog> current(ToLongFunction<Feed> end) {
+        wake(it -> it.feed().committed() < end.applyAsLong(it.feed()));
         return busy.values();
     }
 

@@ -49,7 +49,7 @@ public final class DeadLetters extends MessageSource {
     DeadLetters(Backlog backlog, OffsetsByLevel reasons) {
         this.backlog = backlog;
         this.reasons = reasons;
-        this.line = new ReadyQueue(this, new Offsets());
+        this.line = new ReadyQueue(this, 0, new Offsets());
         reasons.each((level, offset) -> line.add(offset, -1));
     }
 
@@ -193,12 +193,22 @@ public final class DeadLetters extends MessageSource {
         }
         boolean taken = hands && dispatcher().consumers().hand(this, record);
         if (taken) {
-            from.remove(record.offset());
+            delivered(from, record);
             if (!inFlight.contains(record.offset())) {
                 done(record.offset()); // No consumer is authorized to read the message.
             }
         }
         return taken;
+    }
+
+    @Override
+    public void delivered(ReadyQueue from, RecordView record) {
+        from.remove(record.offset());
+    }
+
+    @Override
+    public boolean isExpired(RecordView record) {
+        return false;
     }
 
     @Override
@@ -257,8 +267,10 @@ public final class DeadLetters extends MessageSource {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
             dispatcher().deaths().clear();
-            if (how != ReturnReason.UNSEEN) {
+            if (how.isCounted()) {
                 backlog.active().countReturn(offset);
+            } else if (how == ReturnReason.GIVEN_BACK) {
+                backlog.active().inFlight().markGivenBack(offset);
             }
             line.add(offset, -1);
             dispatcher().waits(this);
@@ -268,6 +280,11 @@ public final class DeadLetters extends MessageSource {
     @Override
     public int returns(long offset) {
         return backlog.active().returns(offset);
+    }
+
+    @Override
+    public boolean wasGivenBack(long offset) {
+        return backlog.active().wasGivenBack(offset);
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class ReadyQueues {
      */
     ReadyQueues(MessageSource source, Offsets waiting) {
         this.source = source;
-        this.lines = new ReadyQueue[] {new ReadyQueue(source, waiting)};
+        this.lines = new ReadyQueue[] {new ReadyQueue(source, 0, waiting)};
     }
 
     /** Returns the ready queue of a priority, creating it if necessary. */
@@ -38,7 +38,7 @@ public final class ReadyQueues {
         if (priority >= before) {
             lines = Arrays.copyOf(lines, priority + 1);
             for (int i = before; i <= priority; i++) {
-                lines[i] = new ReadyQueue(source, new Offsets());
+                lines[i] = new ReadyQueue(source, i, new Offsets());
             }
         }
         return lines[priority];

@@ -71,6 +71,9 @@ public final class Stragglers {
         }
         DeadLetters dead = backlog.deadLetters();
         to.active().inFlight().came(there, Math.abs(active.inFlight().returns(offset)));
+        if (active.wasGivenBack(offset)) {
+            to.active().inFlight().markGivenBack(there);
+        }
         if (dead != null && dead.contains(offset)) {
             dead.move(offset, to.dead(), there);
         } else {
@@ -87,6 +90,7 @@ public final class Stragglers {
         if (messageAttributes != null) {
             messageAttributes.move(offset, to.active().getOrCreateAttributes(), there);
         }
+        active.dispatcher().scans().moved(active, offset, to.active(), there);
         if (active.inFlight().end(offset)) {
             to.active().inFlight().give(there);
             active.dispatcher().consumers().moved(active, offset, to.active(), there);

@@ -6,6 +6,7 @@ package io.mortise.kernel.queue.core;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.offset.Timed;
+import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.kernel.timer.TimerService;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.Refusal;
@@ -19,10 +20,9 @@ import java.util.function.Predicate;
 
 /**
  * The queue-side state of one consumer, as used by the {@link Dispatcher}. Confined to the queue's
- * executor ({@code QueueExecutor}). Only {@link #wanted} and {@link #settled} are called from the
- * consumer's event loop.
+ * executor ({@code QueueExecutor}).
  */
-public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
+public final class AttachedConsumer extends Attachment implements ConsumerCommands.Visitor, Timed {
     /** The maximum number of messages sent to a consumer's event loop but not yet accepted. */
     private static final int MAX_UNDER_WAY = 512;
 
@@ -65,6 +65,16 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private boolean paused;
     private boolean cancelled;
     private boolean closed;
+    private boolean awaitsStart;
+
+    /** Null unless the consumer has a selector. */
+    private @Nullable Selection selection;
+
+    /**
+     * True if a message that only others may read has stopped the dispatch since the last request
+     * to catch up.
+     */
+    private boolean obstructed;
 
     /** True if this consumer is in the list of consumers that have capacity. */
     boolean listed;
@@ -88,6 +98,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             ConsumerEndpoint end,
             Predicate<RecordView> accepts,
             @Nullable Affinity affinity) {
+        super(queue);
         this.affinity = affinity;
         this.queue = queue;
         this.forDead = forDead;
@@ -120,24 +131,62 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         dispatcher().scheduleDispatchIfWaiting();
     }
 
-    // Calls from the consumer's event loop.
-
-    /** Schedules the processing of the consumer's pending commands. */
-    void wanted() {
-        queue.executor().execute(this::drain);
+    /** Registers this consumer for the messages that a selector selects. */
+    public void attach(CompiledSelector selector) {
+        selection = dispatcher().scans().join(selector, this);
+        dispatcher().consumers().attach(this);
+        dispatcher().scheduleDispatchIfWaiting();
     }
 
-    /** Runs {@code then} once all earlier settlements are durable. */
-    void settled(Runnable then) {
-        queue.executor()
-                .execute(
-                        () -> {
-                            drain();
-                            queue.writer().whenDurable(refusal -> then.run());
-                        });
+    /**
+     * Withholds messages until the endpoint's start command. Call it before the consumer is
+     * attached.
+     */
+    public void awaitStart() {
+        awaitsStart = true;
     }
 
-    private void drain() {
+    @Nullable Selection selection() {
+        return selection;
+    }
+
+    @Override
+    void beginCatchUp(Runnable then) {
+        obstructed = false;
+        dispatcher().catchUp(this, then);
+    }
+
+    @Override
+    boolean isSaturated() {
+        if (closed || paused || !dispatcher().consumers().isTurnOf(this)) {
+            return true;
+        }
+        // Without settlements, the messages in transit free their capacity when they arrive.
+        return (!hasCredit() || queue.full()) && (spec().settles() || !hasInTransit());
+    }
+
+    @Override
+    boolean isExhausted() {
+        return obstructed
+                || (selection == null ? dispatcher().nothingReady() : selection.isExhausted());
+    }
+
+    /** Returns true if messages were sent that the listener may still decline. */
+    boolean hasInTransit() {
+        return takenTag < lastTag;
+    }
+
+    /** Called if the next message waits for another consumer, and this one may not read it. */
+    void obstruct() {
+        answer(null);
+        if (!obstructed) {
+            obstructed = true;
+            dispatcher().scheduleDispatch();
+        }
+    }
+
+    @Override
+    void drain() {
         end.commands().drain(this);
         resumeDispatch();
     }
@@ -159,6 +208,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             case ACKNOWLEDGE_UP_TO -> acknowledgeUpTo(number);
             case RELEASE -> comeBack(unsettled.find(number), ReturnReason.RELEASED);
             case FAIL -> comeBack(unsettled.find(number), ReturnReason.FAILED);
+            case GIVE_BACK -> comeBack(unsettled.find(number), ReturnReason.GIVEN_BACK);
             case REJECT -> reject(unsettled.find(number));
             case RENEW_FOR -> renewMillis = number;
             case RENEW -> renew(unsettled.find(number), renewMillis);
@@ -174,7 +224,11 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
                 paused = false;
                 resumed = true;
             }
+            case START -> awaitsStart = false;
             case TAKE -> {
+                if (selection != null) {
+                    selection.retryUnreadable();
+                }
                 long take = ++asked;
                 if (missedSkipped) {
                     missedSkipped = false;
@@ -359,6 +413,9 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             comeBack(at, ReturnReason.FAILED);
         }
         dispatcher().consumers().closed(this);
+        if (selection != null) {
+            dispatcher().scans().leave(selection, this);
+        }
     }
 
     // Calls from the queue.
@@ -367,6 +424,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     boolean room() {
         return hasCredit()
                 && !paused
+                && !awaitsStart
                 && lastTag - takenTag < MAX_UNDER_WAY
                 && bytesUnderWay < MAX_BYTES_UNDER_WAY;
     }
@@ -419,9 +477,8 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             deliveryBatch.addReserved(reserved);
         }
         RecordCopy copy = record.copy();
-        int returns = source.returns(offset);
-        deliveryBatch.add(copy, source.key(), returns, source.death(offset));
-        if (returns != 0) {
+        deliveryBatch.add(copy, source, offset);
+        if (source.returns(offset) != 0) {
             queue.counters().redelivered.add(1);
         }
         bytesUnderWay += copy.sizeBytes();
@@ -464,7 +521,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
     }
 
-    /** Closes this consumer because the queue has ended. */
+    @Override
     public void end(Refusal reason) {
         closed = true;
         dropUnderWay();

@@ -21,6 +21,8 @@ final class ConsumerCommands {
         RELEASE,
         /** Requeues the message with the given tag as failed. */
         FAIL,
+        /** Requeues the message with the given tag without counting a return. */
+        GIVE_BACK,
         /** Rejects the message with the given tag. */
         REJECT,
         /**
@@ -42,6 +44,11 @@ final class ConsumerCommands {
         REFUSED,
         /** Resumes delivery after a refusal. The argument is unused. */
         RESUME,
+        /**
+         * Starts delivery to a consumer that {@linkplain AttachedConsumer#awaitStart waits}. The
+         * argument is unused.
+         */
+        START,
         /** Requests a single message. The argument is unused. */
         TAKE,
         /** Sets the prefetch limit to the given number of messages. */

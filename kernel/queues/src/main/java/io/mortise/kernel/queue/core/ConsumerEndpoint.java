@@ -12,6 +12,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
+import io.mortise.spi.queue.QueueBrowser;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
@@ -26,12 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 
 /**
- * The part of a consumer that runs on the consumer's event loop. It delivers messages to the
- * listener and forwards the consumer's commands to the queue.
+ * The part of a consumer or browser that runs on the consumer's event loop. It delivers messages to
+ * the listener and forwards the consumer's commands to the queue.
  */
-public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
+public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, QueueDelivery {
     private final ConsumerSpec spec;
     private final QueueListener listener;
     private final ConsumerCommands commands = new ConsumerCommands();
@@ -42,7 +44,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     record Reservation(Collection<Long> tags, CompletableFuture<ReservedMessages> answer) {}
 
     /** Set before the first delivery. */
-    private @Nullable AttachedConsumer attached;
+    private @Nullable Attachment attached;
 
     private @Nullable RecordView view;
     private @Nullable ByteBuf fields;
@@ -57,6 +59,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     // The current delivery.
     private long tag;
     private int returns;
+    private boolean givenBack;
     private @Nullable PartitionKey partition;
     private @Nullable RecordCopy record;
     private @Nullable DeathReason death;
@@ -66,8 +69,15 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
         this.listener = listener;
     }
 
-    public void attach(AttachedConsumer consumer) {
-        attached = consumer;
+    public void attach(Attachment attachment) {
+        attached = attachment;
+    }
+
+    /** Starts delivery after the commands that the event loop's current task issues. */
+    public void startAfterCurrentTask() {
+        if (!execute(() -> want(ConsumerCommands.Kind.START, 0))) {
+            close();
+        }
     }
 
     /** Ties the consumer to its plugin. Call it after the attachment to the queue is scheduled. */
@@ -139,6 +149,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
         for (int i = 0; i < count && !cancelled && !closed; i++) {
             tag = deliveryBatch.firstTag + i;
             returns = deliveryBatch.returns(i);
+            givenBack = deliveryBatch.wasGivenBack(i);
             death = deliveryBatch.death(i);
             partition = deliveryBatch.partition(i);
             record = deliveryBatch.messages.get(i);
@@ -205,6 +216,11 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     }
 
     @Override
+    public boolean acquiredBefore() {
+        return givenBack || redelivered();
+    }
+
+    @Override
     public int returns() {
         return Math.max(0, returns);
     }
@@ -252,7 +268,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     // Consumer commands.
 
     private void want(ConsumerCommands.Kind kind, long number) {
-        AttachedConsumer consumer = attached;
+        Attachment consumer = attached;
         if (consumer != null && commands.add(kind, number)) {
             consumer.wanted();
         }
@@ -285,6 +301,11 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     }
 
     @Override
+    public void giveBack(long settled) {
+        settle(ConsumerCommands.Kind.GIVE_BACK, settled);
+    }
+
+    @Override
     public void reject(long settled) {
         settle(ConsumerCommands.Kind.REJECT, settled);
     }
@@ -313,12 +334,20 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
 
     @Override
     public CompletionStage<Void> settled() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        AttachedConsumer consumer = attached;
-        if (consumer == null) {
+        return request(Attachment::settled);
+    }
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return request(Attachment::catchUp);
+    }
+
+    private CompletionStage<Void> request(BiConsumer<Attachment, Runnable> operation) {
+        var done = new CompletableFuture<Void>();
+        if (attached == null) {
             done.complete(null);
         } else {
-            consumer.settled(() -> execute(() -> done.complete(null)));
+            operation.accept(attached, () -> execute(() -> done.complete(null)));
         }
         return done;
     }

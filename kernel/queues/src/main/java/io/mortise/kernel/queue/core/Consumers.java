@@ -43,6 +43,9 @@ public final class Consumers {
     /** The number of times that a consumer has accepted messages. */
     private long turns;
 
+    /** The number of consumers that have a selector. */
+    private int selecting;
+
     /** The single active consumer, or null if there is none. */
     private @Nullable AttachedConsumer active;
 
@@ -86,6 +89,7 @@ public final class Consumers {
 
     void attach(AttachedConsumer consumer) {
         all.add(consumer);
+        selecting += consumer.selection() == null ? 0 : 1;
         affinity = consumer.affinity();
         activate();
         if (single) {
@@ -98,7 +102,7 @@ public final class Consumers {
         all.forEach(each -> each.end().turn(isTurnOf(each)));
     }
 
-    private boolean isTurnOf(AttachedConsumer consumer) {
+    boolean isTurnOf(AttachedConsumer consumer) {
         return !single || consumer.equals(active) || consumer.takes();
     }
 
@@ -165,7 +169,9 @@ public final class Consumers {
     }
 
     void closed(AttachedConsumer consumer) {
-        all.remove(consumer);
+        if (all.remove(consumer) && consumer.selection() != null) {
+            selecting--;
+        }
         if (all.isEmpty()) {
             releaseMemory();
         }
@@ -192,9 +198,25 @@ public final class Consumers {
         return false;
     }
 
-    /** Returns true if a consumer has capacity and no memory reservation is pending. */
+    /**
+     * Returns true if a consumer without a selector has capacity and no memory reservation is
+     * pending.
+     */
     public boolean room() {
-        if (memory != null && memory.waits()) {
+        if (!anyRoom()) {
+            return false;
+        }
+        return selecting == 0
+                || (selecting < all.size()
+                        && all.stream().anyMatch(it -> it.selection() == null && mayGet(it)));
+    }
+
+    boolean awaitMemory() {
+        return memory != null && memory.waits();
+    }
+
+    private boolean anyRoom() {
+        if (awaitMemory()) {
             return false;
         }
         for (ArrayDeque<AttachedConsumer> equals : free.values()) {
@@ -214,7 +236,7 @@ public final class Consumers {
      * @return false if the message has to wait
      */
     public boolean hand(MessageSource source, RecordView record) {
-        if (!room()) {
+        if (!anyRoom()) {
             return false;
         }
         if (affinity != null) {
@@ -225,7 +247,7 @@ public final class Consumers {
             for (int i = equals.size(); i > 0; i--) {
                 AttachedConsumer next = equals.remove();
                 boolean room = mayGet(next);
-                boolean gets = room && next.accepts(record);
+                boolean gets = room && selects(next, source, record) && next.accepts(record);
                 if (gets && !give(next, source, record)) {
                     equals.addFirst(next);
                     return false;
@@ -240,6 +262,17 @@ public final class Consumers {
             }
         }
         return false;
+    }
+
+    /**
+     * A consumer with a selector takes its turn for the queue's first message. Behind skipped
+     * messages, only its own scan knows which one is next.
+     */
+    private static boolean selects(
+            AttachedConsumer consumer, MessageSource source, RecordView record) {
+        Selection selection = consumer.selection();
+        return selection == null
+                || (!source.dispatcher().hasSkipped() && selection.selects(source, record));
     }
 
     /** Returns the authorized consumer with the highest score, whether or not it has capacity. */
@@ -285,10 +318,14 @@ public final class Consumers {
         }
     }
 
-    /** Returns true if no consumer would get a message even if all had capacity. */
+    /**
+     * Returns true if no consumer without a selector would get a message even if all had capacity.
+     */
     boolean nobodyAccepts(RecordView record) {
         for (AttachedConsumer each : all) {
-            if ((each.counted() || each.takes()) && each.accepts(record)) {
+            if (each.selection() == null
+                    && (each.counted() || each.takes())
+                    && each.accepts(record)) {
                 return false;
             }
         }
@@ -308,10 +345,25 @@ public final class Consumers {
     void answerBlockedBy(RecordView record) {
         for (int i = 0; i < all.size(); i++) {
             AttachedConsumer each = all.get(i);
-            if (each.awaitsAnswer() && !each.accepts(record)) {
+            if (each.selection() == null && each.hasCredit() && !each.accepts(record)) {
+                each.obstruct();
+            }
+        }
+    }
+
+    /** Gives an empty result to the single-message requests whose selectors find no message. */
+    void answerExhaustedSelections() {
+        for (AttachedConsumer each : all) {
+            Selection selection = each.selection();
+            if (selection != null && each.awaitsAnswer() && selection.isExhausted()) {
                 each.answer(null);
             }
         }
+    }
+
+    /** Returns true if any other consumer may still decline a message that was sent to it. */
+    boolean haveInTransitExcept(Attachment asking) {
+        return all.stream().anyMatch(each -> each.hasInTransit() && !each.equals(asking));
     }
 
     /** Sends the batches of the current dispatch run. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -45,6 +46,9 @@ final class DeliveryBatch {
     /** The memory reservations of the large messages, or null if there are none. */
     private @Nullable List<Registration> reserved;
 
+    /** The indexes of the messages that were given back before, or null if there are none. */
+    private @Nullable BitSet givenBack;
+
     private long bytes;
 
     DeliveryBatch(int refusals, long firstTag, long nowMillis) {
@@ -53,15 +57,20 @@ final class DeliveryBatch {
         this.nowMillis = nowMillis;
     }
 
-    void add(
-            RecordCopy message, PartitionKey partition, int cameBack, @Nullable DeathReason death) {
+    /** Adds the copy of the message at an offset of {@code source}, with its delivery history. */
+    void add(RecordCopy message, MessageSource source, long offset) {
+        DeathReason death = source.death(offset);
         int at = messages.size();
         if (at == returns.length) {
             returns = Arrays.copyOf(returns, 2 * at);
             partitions = Arrays.copyOf(partitions, 2 * at);
         }
-        returns[at] = cameBack;
-        partitions[at] = partition;
+        returns[at] = source.returns(offset);
+        partitions[at] = source.key();
+        if (source.wasGivenBack(offset)) {
+            givenBack = givenBack == null ? new BitSet() : givenBack;
+            givenBack.set(at);
+        }
         messages.add(message);
         if (death != null) {
             deaths = deaths == null ? new ArrayList<>(4) : deaths;
@@ -96,6 +105,10 @@ final class DeliveryBatch {
 
     @Nullable DeathReason death(int at) {
         return deaths == null ? null : deaths.get(at);
+    }
+
+    boolean wasGivenBack(int at) {
+        return givenBack != null && givenBack.get(at);
     }
 
     long bytes() {

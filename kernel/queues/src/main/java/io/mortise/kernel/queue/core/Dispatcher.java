@@ -46,7 +46,13 @@ public final class Dispatcher {
     /** Null until a message is skipped. */
     private @Nullable SkippedMessages skipped;
 
+    private final Scans scans;
+
+    /** Null until the first request. */
+    private @Nullable CatchUpRequests catchUps;
+
     private int pausesForPartition;
+    private boolean retrying;
     private boolean scheduled;
     private boolean pausing;
     private boolean trimming;
@@ -62,6 +68,28 @@ public final class Dispatcher {
                         this::scheduleDispatch,
                         _ -> {});
         this.addToMerge = merge::add;
+        this.scans = new Scans(queue);
+    }
+
+    public Scans scans() {
+        return scans;
+    }
+
+    /** Returns true if a consumer or browser may want a message that has just become ready. */
+    public boolean hasDemand() {
+        return scans.isActive() || consumers.room();
+    }
+
+    /** See {@link CatchUpRequests#add}. */
+    void catchUp(Attachment attachment, Runnable then) {
+        if (catchUps == null) {
+            catchUps = new CatchUpRequests(queue, this);
+        }
+        catchUps.add(attachment, then);
+    }
+
+    private boolean hasCatchUps() {
+        return catchUps != null && !catchUps.isEmpty();
     }
 
     public Consumers consumers() {
@@ -70,7 +98,7 @@ public final class Dispatcher {
 
     /** Returns true if this dispatcher has no consumers and no pending work. */
     boolean unused() {
-        return isIdle() && !scheduled && consumers.none();
+        return isIdle() && !scheduled && consumers.none() && !scans.isActive() && !hasCatchUps();
     }
 
     /** Registers a source for dispatching if it has pending work. */
@@ -120,7 +148,7 @@ public final class Dispatcher {
 
     /** Schedules a dispatch run if any source has pending work. */
     public void scheduleDispatchIfWaiting() {
-        if (!isIdle()) {
+        if (!isIdle() || hasCatchUps()) {
             scheduleDispatch();
         }
     }
@@ -147,6 +175,20 @@ public final class Dispatcher {
         }
     }
 
+    /** Schedules a dispatch run after the retry delay of reads. */
+    void retryLater() {
+        if (!retrying) {
+            retrying = true;
+            queue.executor()
+                    .delivery()
+                    .later(
+                            () -> {
+                                retrying = false;
+                                scheduleDispatch();
+                            });
+        }
+    }
+
     private void pump() {
         scheduled = false;
         if (queue.ended()) {
@@ -157,7 +199,13 @@ public final class Dispatcher {
         }
         queue.executor().delivery().beginBacklogRun(queue.owner());
         boolean more = queue.isFifo() ? dispatchInOrder() : dispatchInTurn();
+        if (scans.isActive()) {
+            more |= scans.run(lines());
+        }
         queue.executor().delivery().endRun();
+        if (catchUps != null) {
+            catchUps.check();
+        }
         if (more) {
             scheduleDispatch();
         } else if (consumers.awaitAnswer()) {
@@ -174,6 +222,8 @@ public final class Dispatcher {
             pausesForPartition = 0;
             if (nothingReady()) {
                 consumers.answer(null);
+            } else {
+                consumers.answerExhaustedSelections();
             }
         } else if (pausesForPartition < MAX_PAUSES_FOR_PARTITION
                 || waiting.all().stream().anyMatch(MessageSource::isReading)) {
@@ -191,7 +241,7 @@ public final class Dispatcher {
     }
 
     /** Names a partition of this node that may hold messages and is not open, or returns null. */
-    private @Nullable String unavailablePartition() {
+    @Nullable String unavailablePartition() {
         List<PartitionKey> keys = new ArrayList<>();
         waiting.all().forEach(source -> keys.add(source.key()));
         queue.executor()
@@ -282,7 +332,8 @@ public final class Dispatcher {
         }
     }
 
-    private List<ReadyQueue> lines() {
+    /** Returns the ready queues that have messages. */
+    List<ReadyQueue> lines() {
         List<ReadyQueue> lines = new ArrayList<>();
         waiting.all().forEach(source -> source.collect(0, lines::add));
         return lines;
@@ -340,7 +391,12 @@ public final class Dispatcher {
         }
     }
 
+    boolean hasSkipped() {
+        return skipped != null && !skipped.isEmpty();
+    }
+
     void firstMessageChanged() {
+        scans.firstMessageChanged();
         merge.reset();
     }
 
@@ -355,7 +411,8 @@ public final class Dispatcher {
                                 .anyMatch(line -> line.mayHaveExpiredBefore(dead.mergeKey())));
     }
 
-    private boolean nothingReady() {
+    /** Returns true if no message can be delivered to the consumers without a selector. */
+    boolean nothingReady() {
         for (MessageSource each : waiting.all()) {
             if (!each.isBlocked() && !hasOnlySkipped(each)) {
                 return false;
@@ -391,6 +448,10 @@ public final class Dispatcher {
     /** Closes the consumers and drops pending work because the queue has ended. */
     void end(Refusal reason) {
         consumers.end(reason);
+        scans.end(reason);
+        if (catchUps != null) {
+            catchUps.completeAll();
+        }
         waiting.clear();
         mergeFrom(NOT_MERGING);
     }

@@ -59,6 +59,12 @@ public abstract class MessageSource extends PendingSource {
      */
     public abstract boolean take(ReadyQueue line, RecordView record, boolean hands);
 
+    /** Returns true if a ready message's time to live has passed. */
+    public abstract boolean isExpired(RecordView record);
+
+    /** Removes a ready message that a consumer has just received. */
+    public abstract void delivered(ReadyQueue line, RecordView record);
+
     /** Returns the queue's message time to live in milliseconds, or -1 if unlimited. */
     public abstract long ttlMillis();
 
@@ -108,6 +114,9 @@ public abstract class MessageSource extends PendingSource {
      * times.
      */
     public abstract int returns(long offset);
+
+    /** Returns true if a consumer has given the message back since the broker started. */
+    public abstract boolean wasGivenBack(long offset);
 
     /** Returns the reason why a message was dead-lettered, or null if it is active. */
     public abstract @Nullable DeathReason death(long offset);

@@ -41,6 +41,12 @@ public final class QueueState {
         /** Runs {@code then} when the queue has read all records that are visible now. */
         void upToDate(Runnable then);
 
+        /**
+         * Like {@link #upToDate}, but also waits for the records that have offsets and are not
+         * durable yet, such as the markers of a completed commit.
+         */
+        void afterAppended(Runnable then);
+
         /** Returns true if one of the queue's filters may match records of the topic. */
         boolean mayMatchIn(Topic topic);
 

@@ -17,6 +17,9 @@ import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The ready messages of one source and priority, in delivery order. They are read from the log when
  * a consumer has capacity, or to find the age of the first one. Confined to the queue's executor
@@ -25,7 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReadyQueue extends BacklogMerge.Input
         implements PickingReader.Picker, Timed, SkippedMessages.Line {
     private final MessageSource source;
+    private final int priority;
     private final Offsets waiting;
+
+    /** The positions of selectors and browsers in these messages. */
+    private List<ScanCursor> cursors = List.of();
+
     private @Nullable PickingReader picking;
     private boolean hands;
 
@@ -50,10 +58,28 @@ public final class ReadyQueue extends BacklogMerge.Input
 
     private long timerMillis;
 
-    public ReadyQueue(MessageSource source, Offsets waiting) {
+    public ReadyQueue(MessageSource source, int priority, Offsets waiting) {
+        this.priority = priority;
         this.source = source;
         this.waiting = waiting;
         this.last = Long.MAX_VALUE;
+    }
+
+    MessageSource source() {
+        return source;
+    }
+
+    int priority() {
+        return priority;
+    }
+
+    void addCursor(ScanCursor cursor) {
+        cursors = cursors.isEmpty() ? new ArrayList<>(2) : cursors;
+        cursors.add(cursor);
+    }
+
+    void removeCursor(ScanCursor cursor) {
+        cursors.remove(cursor);
     }
 
     public Offsets waiting() {
@@ -127,6 +153,9 @@ public final class ReadyQueue extends BacklogMerge.Input
         if (!waiting.add(offset)) {
             return;
         }
+        for (int i = 0; i < cursors.size(); i++) {
+            cursors.get(i).added(offset);
+        }
         skippedBelow = Math.min(skippedBelow, offset);
         last = behind || first && waiting.size() == 1 ? offset : last;
         source.waiting(1, source.sizeBytes(offset));
@@ -147,6 +176,9 @@ public final class ReadyQueue extends BacklogMerge.Input
     public boolean remove(long offset) {
         boolean removed = waiting.remove(offset);
         if (removed) {
+            for (int i = 0; i < cursors.size(); i++) {
+                cursors.get(i).removed(offset);
+            }
             source.waiting(-1, -source.sizeBytes(offset));
             if (waiting.isEmpty()) {
                 disarm();
@@ -173,6 +205,7 @@ public final class ReadyQueue extends BacklogMerge.Input
         long removed = 0;
         if (source.plain()) {
             removed = waiting.remove(from, to);
+            cursors.forEach(cursor -> cursor.removed(from, to));
             source.waiting(-removed, 0);
         } else {
             for (long at = waiting.next(from); at >= 0 && at < to; at = waiting.next(at + 1)) {
@@ -303,7 +336,7 @@ public final class ReadyQueue extends BacklogMerge.Input
             QueueExecutor executor = source.queue().executor();
             Partition partition = executor.partition(source.key());
             if (partition == null) {
-                executor.delivery().later(this::proceed); // The partition has no leader yet.
+                source.dispatcher().retryLater(); // The partition has no leader yet.
                 return false;
             }
             picking = new PickingReader(executor.delivery(), partition, this);

@@ -9,8 +9,16 @@ import io.mortise.spi.queue.QueueOptions.RetryDelay;
 public enum ReturnReason {
     /** The consumer never received the message, so the return is not counted. */
     UNSEEN,
+
+    /** The consumer received the message but did not process it, so the return is not counted. */
+    GIVEN_BACK,
     RELEASED,
     FAILED;
+
+    /** Returns true if the return counts towards the delivery limit. */
+    public boolean isCounted() {
+        return this == RELEASED || this == FAILED;
+    }
 
     /** Returns the redelivery delay in milliseconds for a message with the given return count. */
     public long delayMillis(RetryDelay delay, int returns) {

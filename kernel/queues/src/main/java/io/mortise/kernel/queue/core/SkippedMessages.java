@@ -61,6 +61,10 @@ final class SkippedMessages {
         }
     }
 
+    boolean isEmpty() {
+        return lines.isEmpty();
+    }
+
     void offerAgain() {
         lines.forEach(Line::offerSkippedAgain);
         lines.clear();

@@ -6,7 +6,7 @@
  *
  * <p>Imports {@code delivery.feed}, {@code delivery.lookup}, {@code delivery.message}, {@code
  * queue.count}, {@code queue.executor}, {@code queue.offset}, {@code queue.store}, {@code routing},
- * {@code runtime} and {@code timer}.
+ * {@code runtime}, {@code selector} and {@code timer}.
  */
 @NullMarked
 package io.mortise.kernel.queue.core;

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.queue.offset;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,6 +20,9 @@ public final class InFlightMessages {
     private final long handedBefore;
 
     private long handed;
+
+    /** The messages that a consumer has given back, or null if there are none. Not stored. */
+    private @Nullable Offsets givenBack;
 
     /**
      * Creates the state from recovered values.
@@ -80,8 +85,25 @@ public final class InFlightMessages {
         }
     }
 
-    /** Removes a message's return count. */
+    public void markGivenBack(long offset) {
+        givenBack = givenBack == null ? new Offsets() : givenBack;
+        givenBack.add(offset);
+    }
+
+    public boolean wasGivenBack(long offset) {
+        return givenBack != null && givenBack.contains(offset);
+    }
+
+    /** Returns true if any message was returned or given back. */
+    public boolean hasHistory() {
+        return givenBack != null || !returns.isEmpty();
+    }
+
+    /** Removes a message's delivery history. */
     public void forget(long offset) {
+        if (givenBack != null && givenBack.remove(offset) && givenBack.isEmpty()) {
+            givenBack = null;
+        }
         if (!returns.isEmpty()) {
             returns.remove(offset);
         }
@@ -90,6 +112,9 @@ public final class InFlightMessages {
     /** Drops the delivery history at or after {@code end} when the log is truncated. */
     public void cut(long end) {
         handed = Math.min(handed, end);
+        if (givenBack != null) {
+            givenBack.remove(end, Long.MAX_VALUE);
+        }
         if (!returns.isEmpty()) {
             returns.keySet().removeIf(offset -> offset >= end);
         }
@@ -107,6 +132,8 @@ public final class InFlightMessages {
 
     /** Returns the estimated heap usage in bytes. */
     public long sizeBytes() {
-        return inFlight.sizeBytes() + 64L * returns.size();
+        return inFlight.sizeBytes()
+                + 64L * returns.size()
+                + (givenBack == null ? 0 : givenBack.sizeBytes());
     }
 }

@@ -97,10 +97,10 @@ public final class QueueFilters {
     }
 
     /** Adds the filters of a new queue and runs {@code then} when they are fully in effect. */
-    void begin(Collection<AddressFilter> first, Runnable then) {
+    void begin(Collection<QueueFilter> first, Runnable then) {
         ProgressBarrier look = new ProgressBarrier(queue.state());
         List<Held> all = new ArrayList<>();
-        new LinkedHashSet<>(first).forEach(it -> all.add(add(new QueueFilter(it), look)));
+        new LinkedHashSet<>(first).forEach(it -> all.add(add(it, look)));
         look.then(
                 () -> {
                     all.forEach(this::grown);
@@ -242,7 +242,7 @@ public final class QueueFilters {
             boolean holds = growing == null || record.visibleAt() >= growing.until(backlog);
             if (holds
                     && FilterText.matches(each.addresses().text(), address)
-                    && (each.selector == null || each.selector.selects(record.headers()))) {
+                    && (each.selector == null || each.selector.selects(record))) {
                 return true;
             }
         }

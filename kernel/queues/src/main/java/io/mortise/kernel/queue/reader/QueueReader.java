@@ -29,6 +29,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
@@ -42,6 +43,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads the messages of one queue. The feeds of its {@link QueueFilters} supply them, one {@link
@@ -118,7 +120,7 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
     // Creation and recovery.
 
     /** Starts a new queue and calls {@code then} once it is ready and, if durable, stored. */
-    public void begin(Collection<AddressFilter> first, QueueStateWriter.Confirmation then) {
+    public void begin(Collection<QueueFilter> first, QueueStateWriter.Confirmation then) {
         join();
         filters.begin(first, () -> writer().begin(then));
     }
@@ -296,7 +298,7 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
         if (wanted && isNew(backlog, record)) {
             state.intake().count(record);
             backlog.active().arrive(record, true);
-            if (backlog.active().isListed() && state.dispatcher().consumers().room()) {
+            if (backlog.active().isListed() && state.dispatcher().hasDemand()) {
                 state.dispatcher().scheduleDispatch();
             }
         }
@@ -379,11 +381,20 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
 
     @Override
     public void upToDate(Runnable then) {
+        readUpTo(Feed::visibleEnd, then);
+    }
+
+    @Override
+    public void afterAppended(Runnable then) {
+        readUpTo(feed -> feed.partition().logEndOffset(), then);
+    }
+
+    private void readUpTo(ToLongFunction<Feed> end, Runnable then) {
         ProgressBarrier look = new ProgressBarrier(state);
-        for (Backlog each : backlogs.current()) {
+        for (Backlog each : backlogs.current(end)) {
             Feed feed = each.progress().feed();
             if (feed != null) {
-                look.at(each, feed.visibleEnd());
+                look.at(each, end.applyAsLong(feed));
             }
         }
         look.then(then);

@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 
-/** The meter of one connection. It references no plugin, because its counts may outlive one. */
+/**
+ * The meter of one connection. It references no plugin, because its counts may outlive one.
+ *
+ * <p>With many connections, each object of a connection that a message touches is likely to be a
+ * CPU cache miss. Consecutive messages of one topic are therefore counted in this object's own
+ * fields, and added to their {@link Flow} when the topic changes or the interval ends.
+ */
 public final class ConnectionMeter implements TrafficMeter {
     private static final int MAX_NAME_LENGTH = 255;
 
@@ -22,8 +28,16 @@ public final class ConnectionMeter implements TrafficMeter {
     private final InetSocketAddress remote;
     private volatile String name = "";
     private TenantId tenant = TenantId.DEFAULT;
+
     private @Nullable Flow lastIn;
+    private byte @Nullable [] levelIn;
+    private long messagesIn;
+    private long bytesIn;
+
     private @Nullable Flow lastOut;
+    private byte @Nullable [] levelOut;
+    private long messagesOut;
+    private long bytesOut;
 
     public ConnectionMeter(LoopTraffic loop, InetSocketAddress remote) {
         this.loop = loop;
@@ -37,19 +51,54 @@ public final class ConnectionMeter implements TrafficMeter {
         forgetFlows();
     }
 
+    /** Adds the pending counts to their flows, and stops using those flows. */
     void forgetFlows() {
+        flushIn();
+        flushOut();
+    }
+
+    private void flushIn() {
+        if (lastIn != null) {
+            lastIn.addIn(messagesIn, bytesIn);
+        }
         lastIn = null;
+        levelIn = null;
+        messagesIn = 0;
+        bytesIn = 0;
+    }
+
+    private void flushOut() {
+        if (lastOut != null) {
+            lastOut.addOut(messagesOut, bytesOut);
+        }
         lastOut = null;
+        levelOut = null;
+        messagesOut = 0;
+        bytesOut = 0;
+    }
+
+    private static boolean isFirstLevel(byte @Nullable [] level, byte[] address) {
+        if (level == null || address.length < level.length) {
+            return false;
+        }
+        // Names are short, so this loop avoids the set-up of a ranged Arrays.equals.
+        for (int i = 0; i < level.length; i++) {
+            if (level[i] != address[i]) {
+                return false;
+            }
+        }
+        return address.length == level.length || address[level.length] == '/';
     }
 
     @Override
     public void published(Address address, int payloadBytes) {
-        Flow flow = lastIn;
-        if (flow == null || !flow.covers(address.bytes())) {
-            flow = loop.flow(this, tenant, address.bytes());
-            lastIn = flow;
+        if (!isFirstLevel(levelIn, address.bytes())) {
+            flushIn();
+            lastIn = loop.flow(this, tenant, address.bytes());
+            levelIn = lastIn.level();
         }
-        flow.addIn(1, payloadBytes);
+        messagesIn++;
+        bytesIn += payloadBytes;
     }
 
     @Override
@@ -59,12 +108,13 @@ public final class ConnectionMeter implements TrafficMeter {
 
     @Override
     public void delivered(Address address, int payloadBytes) {
-        Flow flow = lastOut;
-        if (flow == null || !flow.covers(address.bytes())) {
-            flow = loop.flow(this, tenant, address.bytes());
-            lastOut = flow;
+        if (!isFirstLevel(levelOut, address.bytes())) {
+            flushOut();
+            lastOut = loop.flow(this, tenant, address.bytes());
+            levelOut = lastOut.level();
         }
-        flow.addOut(1, payloadBytes);
+        messagesOut++;
+        bytesOut += payloadBytes;
     }
 
     @Override

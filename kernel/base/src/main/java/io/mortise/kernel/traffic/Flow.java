@@ -43,14 +43,23 @@ final class Flow {
         return this;
     }
 
-    /** Returns a flow with the same identity, its own copy of the topic, and no counts. */
-    Flow copy() {
-        return new Flow().identify(meter(), tenant, Arrays.copyOf(topic, length));
+    /**
+     * Returns a flow with the same identity and no counts, which does not reference the address.
+     *
+     * @param recentTopics a cache of names, by which the flows of a topic usually share one array
+     */
+    Flow copy(byte[][] recentTopics) {
+        byte[] name = Arrays.copyOf(topic, length);
+        int slot = Math.floorMod(Arrays.hashCode(name), recentTopics.length);
+        if (!Arrays.equals(recentTopics[slot], name)) {
+            recentTopics[slot] = name;
+        }
+        return new Flow().identify(meter(), tenant, recentTopics[slot]);
     }
 
-    boolean covers(byte[] address) {
-        return (address.length == length || address.length > length && address[length] == '/')
-                && Arrays.equals(topic, 0, length, address, 0, length);
+    /** Returns the first level of the addresses of a {@link #copy}. It must not be modified. */
+    byte[] level() {
+        return topic;
     }
 
     void addIn(long messages, long bytes) {

@@ -22,6 +22,7 @@ public final class LoopTraffic implements Registration {
     private final String pluginId;
     private final EventExecutor executor;
     private final Flow probe = new Flow();
+    private final byte[][] recentTopics = new byte[256][];
     private Map<Flow, Flow> flows = new HashMap<>();
 
     /** Lets the sampler skip an idle loop, whose thread may not even have started. */
@@ -43,7 +44,7 @@ public final class LoopTraffic implements Registration {
             if (flows.size() == MAX_FLOWS) {
                 recorder.add(take());
             }
-            flow = probe.copy();
+            flow = probe.copy(recentTopics);
             flows.put(flow, flow);
             hasFlows = true;
         }

@@ -40,7 +40,7 @@ public final class TrafficRecorder {
     /** The number of publishers, and of receivers, that are named for a topic and protocol. */
     private static final int BUSIEST = 5;
 
-    /** Counts that nobody has collected for this long would appear as a peak, and are dropped. */
+    /** The counts of a longer interval are dropped, because they would appear as a peak. */
     private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The key of a topic, or of a client's address. */

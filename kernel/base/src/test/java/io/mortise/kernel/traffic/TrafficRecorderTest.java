@@ -89,4 +89,16 @@ class TrafficRecorderTest {
 
         assertThat(report().topics()).hasSize(TrafficRecorder.MAX_ENTRIES);
     }
+
+    @Test
+    void keepsPendingCountsWithTheirTenantWhenAClientIsIdentifiedAgain() {
+        ConnectionMeter meter = client(1, "acme");
+        Stream.of("a/x", "a/y").forEach(it -> meter.delivered(Address.of(it), 3));
+        meter.identify("c1", new TenantId("other"));
+        meter.delivered(Address.of("a/x"), 5);
+
+        assertThat(report().topics())
+                .map(it -> it.tenant() + " " + it.volume().bytesOut())
+                .containsExactlyInAnyOrder("acme 6", "other 5");
+    }
 }

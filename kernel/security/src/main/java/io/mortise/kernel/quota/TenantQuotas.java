@@ -42,6 +42,9 @@ public final class TenantQuotas implements Quotas, Registration {
     private final Metrics.Counter refusedPublishes;
     private final Registration following;
 
+    /** False until a quota of stored bytes is first set. Until then, publishes need no lookup. */
+    private volatile boolean mayLimitStorage;
+
     /** Loads the stored quotas, and follows their changes until it is closed. */
     public TenantQuotas(Metadata metadata, Clock clock, Metrics metrics) {
         this.clock = clock;
@@ -57,6 +60,9 @@ public final class TenantQuotas implements Quotas, Registration {
     }
 
     private void limit(TenantId id, Map<QuotaKey, Long> limits) {
+        if (limits.containsKey(QuotaKey.STORED_BYTES)) {
+            mayLimitStorage = true;
+        }
         update(id, tenant -> tenant.limit(limits));
     }
 
@@ -129,7 +135,7 @@ public final class TenantQuotas implements Quotas, Registration {
 
     /** See {@link ClientQuota#checkStorage}. */
     public @Nullable Refusal checkStorage(TenantId id) {
-        TenantQuota tenant = find(id);
+        TenantQuota tenant = mayLimitStorage ? find(id) : null;
         return tenant == null ? null : checkStorage(tenant);
     }
 

@@ -108,7 +108,9 @@ final class OnlineSession
                 new SessionSubscriptions(
                         this, context.delivery, PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
         this.noted = new NotedDeliveries(this, inFlight, journal);
-        this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
+        this.outgoing =
+                new Outgoing(
+                        receiver, host.counters(), context.turn, journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
         this.retained = new RetainedDelivery(this, journal, inFlight, places, publisher.sequence());
         this.shared =
@@ -451,6 +453,7 @@ final class OnlineSession
 
     @Override
     public void flush() {
+        outgoing.endRun();
         if (!closed) {
             receiver.flush();
             shared.delivered();

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.feed.CatchUpReader;
 import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.feed.Feed;
@@ -20,6 +21,7 @@ final class Outgoing {
     private static final long MAX_QOS0_BEHIND = 10_000;
 
     private final SessionCounters counters;
+    private final BatchedCounter delivered;
     private final Journal journal;
     private final InFlight inFlight;
     private final NotedDeliveries noted;
@@ -33,6 +35,7 @@ final class Outgoing {
     Outgoing(
             Receiver receiver,
             SessionCounters counters,
+            LoopTurn turn,
             Journal journal,
             InFlight inFlight,
             NotedDeliveries noted,
@@ -40,6 +43,7 @@ final class Outgoing {
 
         this.receiver = receiver;
         this.counters = counters;
+        this.delivered = counters.deliveredOn(turn);
         this.journal = journal;
         this.inFlight = inFlight;
         this.noted = noted;
@@ -87,13 +91,13 @@ final class Outgoing {
         }
         boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
         if (qos == 0) {
-            return hand(record.present(0, retainFlag, false, 0, target.identifiers()));
+            return handInRun(record.present(0, retainFlag, false, 0, target.identifiers()));
         }
         if (inFlight.full()) {
             return false;
         }
         int id = inFlight.add(InFlight.SENT, qos, feed.key(), record);
-        boolean taken = hand(record.present(qos, retainFlag, again, id, target.identifiers()));
+        boolean taken = handInRun(record.present(qos, retainFlag, again, id, target.identifiers()));
         if (!taken) {
             inFlight.remove(inFlight.find(id));
             inFlight.resumeAfter(id == 1 ? 65_535 : id - 1);
@@ -103,9 +107,20 @@ final class Outgoing {
 
     /** Passes a delivery to the receiver. Returns false if the receiver cannot accept it now. */
     boolean hand(Delivery delivery) {
+        boolean taken = handInRun(delivery);
+        delivered.flush();
+        return taken;
+    }
+
+    /** Updates the metric at the end of a run of {@link #deliver} calls. */
+    void endRun() {
+        delivered.flush();
+    }
+
+    private boolean handInRun(Delivery delivery) {
         boolean taken = receiver.deliver(delivery);
         if (taken) {
-            counters.delivered.add(1);
+            delivered.increment();
         } else {
             blocked = true;
         }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
@@ -48,5 +49,10 @@ final class SessionCounters {
                 metrics.counter(
                         "mortise_session_takeovers_total",
                         "Sessions taken over by another connection");
+    }
+
+    /** Returns one event loop's view of {@link #delivered}. Called on that loop. */
+    BatchedCounter deliveredOn(LoopTurn turn) {
+        return turn.attachment(this, () -> new BatchedCounter(delivered));
     }
 }

@@ -90,9 +90,7 @@ public final class LogHost implements AutoCloseable {
     private final LogDeletions doomed;
     private final EngineChecks checks;
     private final LogsByDirectory kept;
-    private final Compactor compactor;
-    private final List<Registration> maintenance;
-    private volatile BooleanSupplier holdsKnown = () -> true;
+    private final LogMaintenance maintenance;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Creates a host with a single directory, which is never probed. */
@@ -194,15 +192,7 @@ public final class LogHost implements AutoCloseable {
         this.checks = new EngineChecks(context, engines);
         this.kept =
                 new LogsByDirectory(context, logs.values(), engines, doomed, this::onEngineOpened);
-        this.compactor = new Compactor(context, logs.values());
-        var replay = new ReplayBound(logs.values(), options);
-        this.maintenance =
-                List.of(
-                        scheduler.repeat(
-                                this::evictIdleChunks, Math.max(1, options.idleNanos() / 2)),
-                        scheduler.repeat(replay::enforce, Math.max(1, options.idleNanos() / 3)),
-                        scheduler.repeat(this::retain, options.retentionNanos()),
-                        scheduler.repeat(compactor::run, options.compactionNanos()));
+        this.maintenance = new LogMaintenance(context, logs.values(), replicas);
         directories.start(scheduler, kept, options.reopenDelayNanos(), metrics);
     }
 
@@ -320,12 +310,12 @@ public final class LogHost implements AutoCloseable {
 
     /** Returns true during {@link #freezeForBackup}. */
     public boolean isFrozen() {
-        return compactor.isHeld();
+        return maintenance.isFrozen();
     }
 
     /** Suspends retention while the condition is false, because holds may still be missing. */
     public void retainOnlyWhen(BooleanSupplier condition) {
-        holdsKnown = condition;
+        maintenance.retainOnlyWhen(condition);
     }
 
     /** Reads the free space of all disks, which other programs may have filled. May block. */
@@ -660,8 +650,7 @@ public final class LogHost implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        compactor.close();
-        maintenance.forEach(Registration::close);
+        maintenance.close();
         var leaving = new Refusal(Reason.SHUTTING_DOWN, "This node is shutting down");
         await(logs.values().stream().map(log -> log.control().close(leaving)).toList());
         logs.clear();
@@ -682,42 +671,6 @@ public final class LogHost implements AutoCloseable {
      * missing where a restored broker looks for it.
      */
     public Registration freezeForBackup() {
-        Registration compaction = compactor.hold();
-        List<Registration> staying =
-                logs.values().stream().map(log -> log.trimming().holds().suspendRescues()).toList();
-        return () -> {
-            staying.forEach(Registration::close);
-            compaction.close();
-        };
-    }
-
-    private void evictIdleChunks() {
-        long idle = context.options().idleNanos();
-        context.memory().evictIdle(context.clock().nanoTime() - idle);
-    }
-
-    private void retain() {
-        boolean follows = replicas != null && !replicas.isLeader();
-        if (!follows && !holdsKnown.getAsBoolean()) {
-            return;
-        }
-        long now = context.clock().wallMillis();
-        for (PartitionLog log : logs.values()) {
-            try {
-                log.state().expireProducers(now - context.options().producerExpiryMillis());
-                if (replicas != null) {
-                    log.trimming().deleteBelowStart();
-                }
-                log.tier().local().check();
-                if (!follows) {
-                    log.trimming().retain(now); // only the leader knows the holds
-                }
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "Cannot apply retention to {}; retrying at the next retention check",
-                        log,
-                        e);
-            }
-        }
+        return maintenance.freeze();
     }
 }

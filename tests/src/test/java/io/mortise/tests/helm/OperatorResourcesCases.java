@@ -7,14 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.manifest.Export;
-import io.mortise.manifest.client.ApiException;
-import io.mortise.manifest.client.HttpAdminApi;
-import io.mortise.manifest.client.Login;
-import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.login.MqttUser;
-import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -44,11 +36,7 @@ abstract class OperatorResourcesCases {
 
     private final ApiServer api;
     private final InstalledOperator operator;
-    private EmbeddedBroker broker;
-    private String url;
-    private String certificate;
-    private HttpClient http;
-    private HttpAdminApi admin;
+    private ManagedBroker broker;
     private RecordingProxy proxy;
     private String namespace;
 
@@ -59,50 +47,17 @@ abstract class OperatorResourcesCases {
 
     @BeforeAll
     void startBroker(@TempDir Path directory) throws Exception {
-        LoopbackCertificate tls = LoopbackCertificate.in(directory);
-        broker =
-                EmbeddedBroker.builder(directory.resolve("data"))
-                        .config(
-                                QuickPasswords.CONFIG
-                                        + "listeners: {admin: {port: %d, tls: {certificate: '%s', key: '%s'}}}"
-                                                .formatted(
-                                                        FreePorts.next(),
-                                                        tls.certificate(),
-                                                        tls.key()))
-                        .plugins(
-                                "storage-segment",
-                                "auth-builtin",
-                                "admin-http",
-                                "protocol-mqtt",
-                                "protocol-amqp")
-                        .start();
-        url = "https://127.0.0.1:" + broker.port("admin");
-        certificate = Files.readString(tls.certificate());
-        http =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .sslContext(tls.trusted())
-                        .build();
-        admin =
-                new HttpAdminApi(
-                        url,
-                        certificate,
-                        Login.token(
-                                Files.readString(directory.resolve("data/admin.token")).strip()),
-                        null);
-        send("PUT", "/users/root", "{password: hunter2-root, role: administrator}");
+        broker = new ManagedBroker(directory);
     }
 
     @AfterAll
     void stopBroker() {
-        admin.close();
-        http.shutdownNow();
         broker.close();
     }
 
     @BeforeEach
     void prepare() throws Exception {
-        proxy = new RecordingProxy(http, url);
+        proxy = broker.newProxy();
         enterNewNamespace();
     }
 
@@ -132,7 +87,7 @@ abstract class OperatorResourcesCases {
                 """);
         await("calm", APPLIED);
         assertThat(InstalledOperator.condition(get("calm"), "Accepted")).startsWith("True");
-        assertThat(topic("calm").path("partitions").asInt()).isEqualTo(2);
+        assertThat(broker.topic("calm").path("partitions").asInt()).isEqualTo(2);
 
         try (MqttUser client =
                 MqttUser.connect(broker.port("mqtt"), "calm", "calm", "hunter2-web")) {
@@ -182,9 +137,9 @@ abstract class OperatorResourcesCases {
         }
 
         long start = System.nanoTime();
-        send("PATCH", "/topics/" + name, "configs: {retention.ms: '5000'}");
-        send("PUT", "/users/" + name + "-reset", "password: hunter2-other");
-        admin.send("DELETE", "/users/" + name + "-deleted", null);
+        broker.send("PATCH", "/topics/" + name, "configs: {retention.ms: '5000'}");
+        broker.send("PUT", "/users/" + name + "-reset", "password: hunter2-other");
+        broker.admin().send("DELETE", "/users/" + name + "-deleted", null);
         api.patch(core("secrets/keys"), "stringData: {a: hunter2-new}");
         if (touch) {
             touch(name);
@@ -204,13 +159,14 @@ abstract class OperatorResourcesCases {
         operator.await(
                 "their effect",
                 () ->
-                        logsIn(name + "-rotated", "hunter2-new")
-                                && logsIn(name + "-reset", "hunter2-b")
-                                && logsIn(name + "-deleted", "hunter2-b")
-                                && topic(name).at("/configs/retention.ms").asInt() == 1_000_000);
+                        broker.logsIn(name + "-rotated", "hunter2-new")
+                                && broker.logsIn(name + "-reset", "hunter2-b")
+                                && broker.logsIn(name + "-deleted", "hunter2-b")
+                                && broker.topic(name).at("/configs/retention.ms").asInt()
+                                        == 1_000_000);
         System.out.printf(
                 "Drift (%s) was repaired after %.1f s%n", name, (System.nanoTime() - start) / 1e9);
-        assertThat(logsIn(name + "-rotated", "hunter2-a")).isFalse();
+        assertThat(broker.logsIn(name + "-rotated", "hunter2-a")).isFalse();
     }
 
     @Test
@@ -227,8 +183,8 @@ abstract class OperatorResourcesCases {
 
         await("all", APPLIED);
 
-        JsonNode exported = Export.of(admin, null, "").toJson();
-        assertThat(names("tenants")).contains("acme");
+        JsonNode exported = Export.of(broker.admin(), null, "").toJson();
+        assertThat(broker.names("tenants")).contains("acme");
         assertThat(exported.at("/queues/0/arguments/x-max-length").intValue()).isEqualTo(5);
         assertThat(exported.at("/bindings/0/routingKey").asText()).isEqualTo("order.#");
         assertThat(exported.at("/policies/0/name").asText()).isEqualTo("short");
@@ -237,29 +193,29 @@ abstract class OperatorResourcesCases {
     @Test
     void pruningAndDeletingDataAreSeparateChoicesAndDeletingTheResourceIsNeither()
             throws Exception {
-        send("POST", "/topics", "name: p-old");
-        send("POST", "/topics", "name: outside");
-        send("PUT", "/users/p-old", "password: hunter2-old");
+        broker.send("POST", "/topics", "name: p-old");
+        broker.send("POST", "/topics", "name: outside");
+        broker.send("PUT", "/users/p-old", "password: hunter2-old");
         create("prune", "{prefix: p-, topics: [{name: p-new}], users: []}");
         await("prune", APPLIED);
-        assertThat(names("users")).contains("p-old");
+        assertThat(broker.names("users")).contains("p-old");
 
         assertThat(change("prune", "deleteData: true", "False Refused"))
                 .contains("spec.deleteData: needs 'prune: true'");
         change("prune", "{prune: true, deleteData: null}", APPLIED);
-        assertThat(names("users")).doesNotContain("p-old");
-        assertThat(names("topics")).contains("p-old");
+        assertThat(broker.names("users")).doesNotContain("p-old");
+        assertThat(broker.names("topics")).contains("p-old");
         assertThat(get("prune").at("/status/warnings/0").asText()).contains("topic 'p-old'");
 
         change("prune", "deleteData: true", APPLIED);
-        assertThat(names("topics")).contains("p-new", "outside").doesNotContain("p-old");
+        assertThat(broker.names("topics")).contains("p-new", "outside").doesNotContain("p-old");
         assertThat(get("prune").at("/status/warnings")).isEmpty();
 
         api.delete(resources() + "prune");
         assertThat(api.exists(resources() + "prune")).as("without a finalizer").isFalse();
         create("later", "topics: [{name: later}]");
         await("later", APPLIED);
-        assertThat(names("topics")).contains("p-new");
+        assertThat(broker.names("topics")).contains("p-new");
     }
 
     @Test
@@ -295,7 +251,7 @@ abstract class OperatorResourcesCases {
 
         secret("foreign", "password: hunter2-foreign");
         enterNewNamespace();
-        send("POST", "/topics", "{name: wide, partitions: 2}");
+        broker.send("POST", "/topics", "{name: wide, partitions: 2}");
         create(
                 "refused",
                 """
@@ -318,17 +274,21 @@ abstract class OperatorResourcesCases {
     @Test
     void aUrlNeedsTheCaAndTheLoginOfItsSecret() throws Exception {
         secret("direct", "{username: root, password: hunter2-wrong}");
-        create("tls", "{broker: {url: '" + url + "', secret: direct}, topics: [{name: tls}]}");
+        create(
+                "tls",
+                "{broker: {url: '" + broker.url() + "', secret: direct}, topics: [{name: tls}]}");
         assertThat(await("tls", "False BrokerUnavailable")).contains("is not trusted");
 
-        api.patch(core("secrets/direct"), "stringData: {ca.crt: " + quoted(certificate) + "}");
+        api.patch(
+                core("secrets/direct"),
+                "stringData: {ca.crt: " + quoted(broker.certificate()) + "}");
         touch("tls");
         await("tls", "False LoginRefused");
 
         api.patch(core("secrets/direct"), "stringData: {password: hunter2-root}");
         touch("tls");
         await("tls", APPLIED);
-        assertThat(names("topics")).contains("tls");
+        assertThat(broker.names("topics")).contains("tls");
     }
 
     /** The test acts as the controller and the kubelet. Each pod stands for the same broker. */
@@ -337,7 +297,7 @@ abstract class OperatorResourcesCases {
         secret(
                 "own",
                 "{password: hunter2-root, other: hunter2-other, tls.crt: "
-                        + quoted(certificate)
+                        + quoted(broker.certificate())
                         + "}");
         createObject(
                 "MortiseCluster",
@@ -352,14 +312,14 @@ abstract class OperatorResourcesCases {
                                 .formatted(broker.port("admin"))));
         String set = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/mq-mortise";
         operator.await("the StatefulSet", () -> api.exists(set));
-        send("PUT", "/users/root-old", "password: hunter2-old");
+        broker.send("PUT", "/users/root-old", "password: hunter2-old");
         create("member", "{broker: {cluster: mq}, prune: true, prefix: root, users: []}");
         assertThat(await("member", "False BrokerUnavailable")).contains("no member's pod is ready");
 
         startPod(api.get(set), 0);
         touch("member");
         await("member", APPLIED);
-        assertThat(names("users")).contains("root").doesNotContain("root-old");
+        assertThat(broker.names("users")).contains("root").doesNotContain("root-old");
 
         api.patch(
                 core("pods/mq-mortise-0/status"),
@@ -393,8 +353,8 @@ abstract class OperatorResourcesCases {
         proxy.refuse(_ -> false);
 
         await("half", APPLIED);
-        assertThat(names("topics")).contains("half");
-        assertThat(admin.send("GET", "/rules", null).findValuesAsText("principal"))
+        assertThat(broker.names("topics")).contains("half");
+        assertThat(broker.admin().send("GET", "/rules", null).findValuesAsText("principal"))
                 .contains("User:half");
     }
 
@@ -410,7 +370,7 @@ abstract class OperatorResourcesCases {
                         proxy.requests().stream().filter(it -> it.method().equals("POST")).count()
                                 >= 4);
 
-        try (var other = new RecordingProxy(http, url)) {
+        try (var other = broker.newProxy()) {
             create(
                     "quick",
                     "{broker: {url: '"
@@ -445,7 +405,7 @@ abstract class OperatorResourcesCases {
                         "spec.topics: pruning would delete what the MortiseResources first"
                                 + " declares");
 
-        assertThat(topic("both").at("/configs/retention.ms").asInt()).isEqualTo(1_000_000);
+        assertThat(broker.topic("both").at("/configs/retention.ms").asInt()).isEqualTo(1_000_000);
         assertThat(proxy.requests()).filteredOn(RecordingProxy.Request::writes).hasSize(1);
     }
 
@@ -461,13 +421,13 @@ abstract class OperatorResourcesCases {
                 "{prefix: spared, prune: true, deleteData: true, topics: [{name: spared-own}]}");
 
         assertThat(await("pruner", "False Conflict")).contains(owner);
-        assertThat(names("topics")).contains("spared-theirs", "spared-own");
+        assertThat(broker.names("topics")).contains("spared-theirs", "spared-own");
         assertThat(proxy.requests()).noneMatch(it -> it.method().equals("DELETE"));
     }
 
     @Test
     void aWiderScopePrunesNothingUntilItIsConfirmed() throws Exception {
-        send("POST", "/topics", "name: scope-bank");
+        broker.send("POST", "/topics", "name: scope-bank");
         create("scope", "{prefix: scope-shop-, prune: true, deleteData: true, topics: []}");
         await("scope", APPLIED);
 
@@ -477,7 +437,7 @@ abstract class OperatorResourcesCases {
                 .contains("the prefix has changed from 'scope-shop-' to ''");
         change("scope", "{prefix: scope-, topics: [{name: scope-new}]}", "False Unconfirmed");
 
-        assertThat(names("topics")).contains("scope-bank", "scope-new");
+        assertThat(broker.names("topics")).contains("scope-bank", "scope-new");
         assertThat(get("scope").at("/status/warnings/0").asText())
                 .isEqualTo("pruning would delete the topic 'scope-bank'");
         assertThat(proxy.requests()).noneMatch(it -> it.method().equals("DELETE"));
@@ -487,7 +447,7 @@ abstract class OperatorResourcesCases {
                 "metadata: {annotations: {mortise.io/confirm-scope: %s}}"
                         .formatted(get("scope").at("/status/scope/confirmation")));
         await("scope", APPLIED);
-        assertThat(names("topics")).doesNotContain("scope-bank");
+        assertThat(broker.names("topics")).doesNotContain("scope-bank");
     }
 
     /** A client-side {@code helm upgrade} sends such a merge patch. */
@@ -509,13 +469,13 @@ abstract class OperatorResourcesCases {
         create("moved", "{prefix: moved-, prune: true, deleteData: true, topics: []}");
         await("moved", APPLIED);
 
-        try (var other = new RecordingProxy(http, url)) {
+        try (var other = broker.newProxy()) {
             assertThat(change("moved", "broker: {url: '" + other.url() + "'}", "False Unconfirmed"))
                     .contains("the broker has changed from '" + proxy.url());
-            send("POST", "/topics", "name: moved-theirs");
+            broker.send("POST", "/topics", "name: moved-theirs");
             change("moved", "topics: [{name: moved-own}]", "False Unconfirmed");
 
-            assertThat(names("topics")).contains("moved-theirs", "moved-own");
+            assertThat(broker.names("topics")).contains("moved-theirs", "moved-own");
             assertThat(get("moved").at("/status/warnings/0").asText())
                     .isEqualTo("pruning would delete the topic 'moved-theirs'");
 
@@ -524,7 +484,7 @@ abstract class OperatorResourcesCases {
                     "metadata: {annotations: {mortise.io/confirm-scope: %s}}"
                             .formatted(get("moved").at("/status/scope/confirmation")));
             await("moved", APPLIED);
-            assertThat(names("topics")).contains("moved-own").doesNotContain("moved-theirs");
+            assertThat(broker.names("topics")).contains("moved-own").doesNotContain("moved-theirs");
             assertThat(get("moved").at("/status/scope/broker").asText()).isEqualTo(other.url());
         }
     }
@@ -681,31 +641,6 @@ abstract class OperatorResourcesCases {
 
     private String core(String path) {
         return "/api/v1/namespaces/" + namespace + "/" + path;
-    }
-
-    private void send(String method, String path, String yaml) throws Exception {
-        admin.send(method, path, Helm.YAML.readTree(yaml));
-    }
-
-    private JsonNode topic(String name) {
-        return admin.send("GET", "/topics/" + name, null);
-    }
-
-    private List<String> names(String list) {
-        return admin.send("GET", "/" + list, null).path(list).findValuesAsText("name");
-    }
-
-    private boolean logsIn(String user, String password) {
-        try {
-            return admin.withLogin(Login.password(user, password))
-                    .send("GET", "/me", null)
-                    .path("user")
-                    .asText()
-                    .equals(user);
-        } catch (ApiException refused) {
-            assertThat(refused.status()).isEqualTo(401);
-            return false;
-        }
     }
 
     private static String quoted(String text) {

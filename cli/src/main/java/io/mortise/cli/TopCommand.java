@@ -32,51 +32,39 @@ final class TopCommand extends BrokerCommand {
 
     private record Column(String title, Function<JsonNode, Object> cell) {}
 
-    private record Section(String resource, String title, String sort, List<Column> columns) {}
+    private record Section(String resource, String title, String sort, List<Column> columns) {
+        /** Creates a section whose columns are rates, followed by members of the listed objects. */
+        static Section of(
+                String resource, String title, String sort, List<Column> rates, String... members) {
+            return new Section(
+                    resource,
+                    title,
+                    sort,
+                    Stream.concat(rates.stream(), Stream.of(members).map(TopCommand::member))
+                            .toList());
+        }
+    }
 
     private static final Column IN = rate("IN/S", "messagesIn");
     private static final Column OUT = rate("OUT/S", "messagesOut");
-    private static final Column BYTES_IN = rate("BYTES IN/S", "bytesIn");
-    private static final Column BYTES_OUT = rate("BYTES OUT/S", "bytesOut");
+    private static final List<Column> MESSAGE_RATES = List.of(IN, OUT);
+    private static final List<Column> ALL_RATES =
+            List.of(IN, OUT, rate("BYTES IN/S", "bytesIn"), rate("BYTES OUT/S", "bytesOut"));
+
     private static final List<Section> SECTIONS =
             List.of(
-                    new Section(
-                            "topics",
-                            "TOPIC",
-                            "rate",
-                            List.of(
-                                    IN,
-                                    OUT,
-                                    BYTES_IN,
-                                    BYTES_OUT,
-                                    member("messages"),
-                                    member("bytes"))),
-                    new Section(
+                    Section.of("topics", "TOPIC", "rate", ALL_RATES, "messages", "bytes"),
+                    Section.of(
                             "queues",
                             "QUEUE",
                             "backlog",
-                            List.of(
-                                    IN,
-                                    OUT,
-                                    member("ready"),
-                                    member("unacknowledged"),
-                                    member("consumers"))),
-                    new Section(
-                            "groups",
-                            "GROUP",
-                            "lag",
-                            List.of(IN, OUT, member("lag"), member("members"), member("protocol"))),
-                    new Section(
-                            "clients",
-                            "CLIENT",
-                            "rate",
-                            List.of(
-                                    IN,
-                                    OUT,
-                                    BYTES_IN,
-                                    BYTES_OUT,
-                                    member("protocol"),
-                                    member("address"))));
+                            MESSAGE_RATES,
+                            "ready",
+                            "unacknowledged",
+                            "consumers"),
+                    Section.of(
+                            "groups", "GROUP", "lag", MESSAGE_RATES, "lag", "members", "protocol"),
+                    Section.of("clients", "CLIENT", "rate", ALL_RATES, "protocol", "address"));
 
     @Parameters(
             arity = "0..1",

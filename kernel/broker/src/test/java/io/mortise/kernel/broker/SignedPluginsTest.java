@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Who signed a plugin: checked as it is brought, and again at each start. */
 class SignedPluginsTest {
-    private static final String UNFIT =
+    private static final String BAD_SIGNATURE =
             "the signature of the bundle matches none of the keys in conf/keys (acme, zeta): the"
                 + " file or its signature was changed after signing, or the signer is not trusted;"
                 + " download both files again, or put the signer's public key there as NAME.pem";
@@ -88,7 +88,8 @@ class SignedPluginsTest {
     void anUpgradeIsJudgedByItsOwnSignature() throws Exception {
         broker.install(bundle, sign(acme, bundle));
         byte[] next = EchoBundles.echo("echo", "2.0.0").bytes();
-        assertThatThrownBy(() -> upgrade(next, sign(acme, bundle))).hasMessageContaining(UNFIT);
+        assertThatThrownBy(() -> upgrade(next, sign(acme, bundle)))
+                .hasMessageContaining(BAD_SIGNATURE);
         assertThat(broker.host.status("echo").version()).isEqualTo("1.0.0");
         assertThat(upgrade(next, sign(acme, next)).signer()).isEqualTo("acme");
         assertThat(files()).hasSize(2);
@@ -100,8 +101,9 @@ class SignedPluginsTest {
     void aTamperedJarIsRefused() throws Exception {
         byte[] other = EchoBundles.echo("echo", "1.0.0").config("{} ").bytes();
         byte[] signature = sign(acme, bundle);
-        assertThatThrownBy(() -> broker.install(other, signature)).hasMessageEndingWith(UNFIT);
-        assertThat(verify(other, signature)).contains(UNFIT);
+        assertThatThrownBy(() -> broker.install(other, signature))
+                .hasMessageEndingWith(BAD_SIGNATURE);
+        assertThat(verify(other, signature)).contains(BAD_SIGNATURE);
         assertThat(files()).isEmpty();
         assertThat(broker.host.list()).isEmpty();
     }
@@ -113,14 +115,15 @@ class SignedPluginsTest {
             signature[position] ^= 1;
             assertThatThrownBy(() -> broker.install(bundle, signature))
                     .as("byte %d", position)
-                    .hasMessageEndingWith(UNFIT);
+                    .hasMessageEndingWith(BAD_SIGNATURE);
         }
     }
 
     @Test
     void anUnknownSignerIsRefused() throws Exception {
         byte[] signature = sign(keys(), bundle);
-        assertThatThrownBy(() -> broker.install(bundle, signature)).hasMessageEndingWith(UNFIT);
+        assertThatThrownBy(() -> broker.install(bundle, signature))
+                .hasMessageEndingWith(BAD_SIGNATURE);
         Files.delete(data.resolve("keys/acme.pem"));
         Files.delete(data.resolve("keys/zeta.pem"));
         assertThatThrownBy(() -> broker.install(bundle, signature))

@@ -110,9 +110,9 @@ final class AmqpSinkTask implements SinkTask {
         try {
             PropertyMapping.checkRepeats(record, UnsupportedHeaders.of(context.settings()));
             publication = new Publication(record, destination, connection().frameMax());
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             publishWindow();
-            reject(record, String.valueOf(unfit.getMessage()));
+            reject(record, String.valueOf(invalid.getMessage()));
             return;
         }
         // RabbitMQ does not announce its max_message_size and closes the channel when a message

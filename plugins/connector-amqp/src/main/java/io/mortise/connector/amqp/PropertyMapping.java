@@ -194,7 +194,7 @@ final class PropertyMapping {
                 }
             }
             return true;
-        } catch (IllegalArgumentException | DateTimeException unfit) {
+        } catch (IllegalArgumentException | DateTimeException invalid) {
             return false;
         }
     }

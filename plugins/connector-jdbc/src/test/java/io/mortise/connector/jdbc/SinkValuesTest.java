@@ -90,7 +90,7 @@ class SinkValuesTest {
     }
 
     /** Values, and what is said of each. */
-    private static final List<Map.Entry<String, String>> UNFIT =
+    private static final List<Map.Entry<String, String>> INVALID =
             List.of(
                     Map.entry("{\"n\":null}", "column 'n' must not be NULL"),
                     Map.entry("{}", "column 'n' must not be NULL"),
@@ -135,19 +135,19 @@ class SinkValuesTest {
                                 + " decimal(10,2) CHECK (price > 0), ratio double precision, at"
                                 + " timestamp(6) NULL",
                         "errors.tolerance=all")) {
-            for (var unfit : UNFIT) {
+            for (var invalid : INVALID) {
                 fixture.send("good" + fixture.nextOffset(), "{\"n\":1}")
-                        .send("bad", unfit.getKey());
+                        .send("bad", invalid.getKey());
             }
             fixture.send("last", "{\"n\":3}").carry();
             for (RejectedRecord rejected : fixture.run().rejected()) {
                 int which = (int) rejected.source().offset() / 2;
                 assertThat(rejected.why())
-                        .as(UNFIT.get(which).getKey())
-                        .contains(UNFIT.get(which).getValue());
+                        .as(INVALID.get(which).getKey())
+                        .contains(INVALID.get(which).getValue());
             }
-            assertThat(fixture.run().rejected()).hasSameSizeAs(UNFIT);
-            assertThat(fixture.rows("id")).hasSize(UNFIT.size() + 1).doesNotContain("bad");
+            assertThat(fixture.run().rejected()).hasSameSizeAs(INVALID);
+            assertThat(fixture.rows("id")).hasSize(INVALID.size() + 1).doesNotContain("bad");
         }
     }
 

@@ -115,7 +115,7 @@ final class WorkerContractTest {
     @Test
     void sinkKeepsWhatItReportsInItsLastCommit() throws Exception {
         broker.topic("gathered", 1);
-        broker.produce("gathered", null, "unfit");
+        broker.produce("gathered", null, "invalid");
         Definitions.create(
                 broker,
                 "gathering",
@@ -129,7 +129,7 @@ final class WorkerContractTest {
         broker.request("POST", "/connectors/gathering/pause", null);
         assertThat(broker.read("refused", 1))
                 .extracting(ConsumerRecord::value)
-                .containsExactly("unfit");
+                .containsExactly("invalid");
     }
 
     @Test

@@ -379,7 +379,7 @@ class OpenSearchRecordsTest {
                 new ActionMapper(new Settings(Map.of("document.id.strategy", "key")), name -> name);
         byte[] key = {0, 0, 0, (byte) 200};
         var record = new SinkRecord(topic, topic, 0, 0, 0, key, "{}".getBytes(UTF_8), List.of());
-        assertThat(mapper.map(record).unfit()).contains("the key is not a valid _id");
+        assertThat(mapper.map(record).rejectionReason()).contains("the key is not a valid _id");
     }
 
     /** Answers are matched to updates by their order, so a refused one must leave no gap. */

@@ -296,8 +296,8 @@ final class PulsarSinkTask implements SinkTask {
                 Connection.answer("cannot send", Objects.requireNonNull(answer));
                 return null;
             } catch (RetriableException e) {
-                if (e.getCause() instanceof InvalidMessageException unfit) {
-                    return String.valueOf(unfit.getMessage());
+                if (e.getCause() instanceof InvalidMessageException invalid) {
+                    return String.valueOf(invalid.getMessage());
                 }
                 throw e;
             }

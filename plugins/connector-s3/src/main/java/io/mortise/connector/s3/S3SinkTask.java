@@ -101,8 +101,8 @@ final class S3SinkTask implements SinkTask {
             ObjectBody object = object(partition, record);
             try {
                 object.add(record);
-            } catch (RecordMappingException unfit) {
-                var reject = new RejectedRecord(record, String.valueOf(unfit.getMessage()));
+            } catch (RecordMappingException invalid) {
+                var reject = new RejectedRecord(record, String.valueOf(invalid.getMessage()));
                 if (settings.text("errors.tolerance").equals("all")) {
                     rejected.add(reject);
                     object.pass(record);

@@ -130,7 +130,7 @@ class ParquetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\0\0\0{xxxx", "{\"x\": 1e99999999999}"})
-    void oddValuesAreUnfitInEveryFormat(String value) throws Exception {
+    void oddValuesAreRejectedInEveryFormat(String value) throws Exception {
         var lines = new RecordLines(new Settings(Map.of("object.format", "json")));
         for (var object : List.of(begin("x:long", "none"), lines.begin())) {
             assertThatThrownBy(() -> object.add(record(0, value)))

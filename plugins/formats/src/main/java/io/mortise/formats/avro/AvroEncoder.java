@@ -151,7 +151,7 @@ final class AvroEncoder {
             out.writeBytes(tried.toByteArray());
             return;
         }
-        throw first == null ? unfit(path, value, "anything") : first;
+        throw first == null ? mismatch(path, value, "anything") : first;
     }
 
     private void record(Schema schema, JsonNode value, String path, ByteArrayOutputStream out) {
@@ -202,7 +202,7 @@ final class AvroEncoder {
             require(value.isTextual(), path, value, "a base64 string");
             return Base64.getDecoder().decode(value.textValue());
         } catch (IllegalArgumentException e) {
-            throw unfit(path, value, "a base64 string");
+            throw mismatch(path, value, "a base64 string");
         }
     }
 
@@ -212,7 +212,7 @@ final class AvroEncoder {
             case "NaN" -> Double.NaN;
             case "Infinity" -> Double.POSITIVE_INFINITY;
             case "-Infinity" -> Double.NEGATIVE_INFINITY;
-            default -> throw unfit(path, value, "a number");
+            default -> throw mismatch(path, value, "a number");
         };
     }
 
@@ -248,7 +248,7 @@ final class AvroEncoder {
 
     private static void text(String text, String path, ByteArrayOutputStream out) {
         if (!FormatJson.isUnicode(text)) {
-            throw unfit(path, FormatJson.NODES.textNode(text), "valid Unicode");
+            throw mismatch(path, FormatJson.NODES.textNode(text), "valid Unicode");
         }
         sized(text.getBytes(UTF_8), out);
     }
@@ -269,11 +269,11 @@ final class AvroEncoder {
 
     private static void require(boolean fits, String path, JsonNode value, String wanted) {
         if (!fits) {
-            throw unfit(path, value, wanted);
+            throw mismatch(path, value, wanted);
         }
     }
 
-    static IllegalArgumentException unfit(String path, JsonNode value, String wanted) {
+    static IllegalArgumentException mismatch(String path, JsonNode value, String wanted) {
         String text = value.toString();
         return new IllegalArgumentException(
                 (path.isEmpty() ? "the value" : path)

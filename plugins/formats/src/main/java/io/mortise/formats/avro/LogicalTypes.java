@@ -73,7 +73,7 @@ final class LogicalTypes {
                     && value.decimalValue().stripTrailingZeros().scale() <= 0) {
                 return value.longValue();
             }
-            throw AvroEncoder.unfit(path, value, "a whole number of 64 bits");
+            throw AvroEncoder.mismatch(path, value, "a whole number of 64 bits");
         }
         String name = nameOf(schema);
         String text = value.isTextual() ? value.textValue() : "";
@@ -95,15 +95,15 @@ final class LogicalTypes {
                 return exact(instant.getEpochSecond(), instant.getNano(), perSecond, path, value);
             }
         } catch (DateTimeException e) {
-            throw AvroEncoder.unfit(path, value, "a " + name + " in ISO 8601 format");
+            throw AvroEncoder.mismatch(path, value, "a " + name + " in ISO 8601 format");
         }
-        throw AvroEncoder.unfit(path, value, "a whole number");
+        throw AvroEncoder.mismatch(path, value, "a whole number");
     }
 
     private static long exact(
             long seconds, long nanos, long perSecond, String path, JsonNode value) {
         if (nanos % (NANOS / perSecond) != 0) {
-            throw AvroEncoder.unfit(
+            throw AvroEncoder.mismatch(
                     path, value, "a time that its schema can hold: it has too many digits");
         }
         return Math.addExact(Math.multiplyExact(seconds, perSecond), nanos / (NANOS / perSecond));
@@ -130,13 +130,13 @@ final class LogicalTypes {
         try {
             number = FormatJson.decimal(value);
         } catch (NumberFormatException e) {
-            throw AvroEncoder.unfit(path, value, "a number");
+            throw AvroEncoder.mismatch(path, value, "a number");
         }
         BigDecimal plain = number.stripTrailingZeros();
         int digits =
                 plain.signum() == 0 ? 0 : plain.precision() - plain.scale() + decimal.getScale();
         if (plain.scale() > decimal.getScale() || digits > decimal.getPrecision()) {
-            throw AvroEncoder.unfit(
+            throw AvroEncoder.mismatch(
                     path,
                     value,
                     "a decimal(%d,%d)".formatted(decimal.getPrecision(), decimal.getScale()));
@@ -148,7 +148,7 @@ final class LogicalTypes {
         byte[] padded = new byte[schema.getFixedSize()];
         int missing = padded.length - bytes.length;
         if (missing < 0) {
-            throw AvroEncoder.unfit(path, value, "a number of " + padded.length + " bytes");
+            throw AvroEncoder.mismatch(path, value, "a number of " + padded.length + " bytes");
         }
         Arrays.fill(padded, 0, missing, (byte) (number.signum() < 0 ? -1 : 0));
         System.arraycopy(bytes, 0, padded, missing, bytes.length);

@@ -39,7 +39,7 @@ final class MessageWriter {
             return known;
         }
         if (!json.isObject()) {
-            throw unfit(path, json, "an object");
+            throw mismatch(path, json, "an object");
         }
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         Map<Object, String> given = new HashMap<>();
@@ -84,7 +84,7 @@ final class MessageWriter {
             DynamicMessage.Builder message, FieldDescriptor field, JsonNode json, String path) {
         if (field.isMapField()) {
             if (!json.isObject()) {
-                throw unfit(path, json, "an object");
+                throw mismatch(path, json, "an object");
             }
             Descriptor pair = field.getMessageType();
             FieldDescriptor key = pair.findFieldByNumber(1);
@@ -101,7 +101,7 @@ final class MessageWriter {
             }
         } else if (field.isRepeated()) {
             if (!json.isArray()) {
-                throw unfit(path, json, "an array");
+                throw mismatch(path, json, "an array");
             }
             for (int i = 0; i < json.size(); i++) {
                 message.addRepeatedField(field, one(field, json.get(i), path + "[" + i + "]"));
@@ -122,16 +122,16 @@ final class MessageWriter {
             case BOOL -> {
                 String text = json.asText();
                 if (json.isContainerNode() || !text.equals("true") && !text.equals("false")) {
-                    throw unfit(path, json, "true or false");
+                    throw mismatch(path, json, "true or false");
                 }
                 yield text.equals("true");
             }
             case STRING -> {
                 if (!json.isTextual()) {
-                    throw unfit(path, json, "a string");
+                    throw mismatch(path, json, "a string");
                 }
                 if (!FormatJson.isUnicode(json.textValue())) {
-                    throw unfit(path, json, "valid Unicode");
+                    throw mismatch(path, json, "valid Unicode");
                 }
                 yield json.textValue();
             }
@@ -154,7 +154,7 @@ final class MessageWriter {
         } catch (ArithmeticException | NumberFormatException e) {
             // Reported below.
         }
-        throw unfit(
+        throw mismatch(
                 path,
                 json,
                 "a whole number of " + bits + " bits" + (signed ? "" : " without a sign"));
@@ -171,9 +171,9 @@ final class MessageWriter {
                 return nearest;
             }
         } catch (NumberFormatException e) {
-            throw unfit(path, json, "a number");
+            throw mismatch(path, json, "a number");
         }
-        throw unfit(path, json, "a number that a " + type + " can hold");
+        throw mismatch(path, json, "a number that a " + type + " can hold");
     }
 
     private static ByteString bytes(JsonNode json, String path) {
@@ -184,7 +184,7 @@ final class MessageWriter {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw unfit(path, json, "a base64 string");
+        throw mismatch(path, json, "a base64 string");
     }
 
     private static EnumValueDescriptor symbol(FieldDescriptor field, JsonNode json, String path) {
@@ -193,12 +193,12 @@ final class MessageWriter {
                         ? field.getEnumType().findValueByNumberCreatingIfUnknown(json.intValue())
                         : field.getEnumType().findValueByName(json.asText());
         if (found == null) {
-            throw unfit(path, json, "one of " + field.getEnumType().getValues());
+            throw mismatch(path, json, "one of " + field.getEnumType().getValues());
         }
         return found;
     }
 
-    static IllegalArgumentException unfit(String path, JsonNode value, String wanted) {
+    static IllegalArgumentException mismatch(String path, JsonNode value, String wanted) {
         String text = value.toString();
         return new IllegalArgumentException(
                 (path.isEmpty() ? "the value" : path)

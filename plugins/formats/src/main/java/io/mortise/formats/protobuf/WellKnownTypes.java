@@ -91,7 +91,7 @@ final class WellKnownTypes {
                         .setField(field(type, 2), instant.getNano())
                         .build();
             } catch (DateTimeException e) {
-                throw MessageWriter.unfit(path, json, "a time in ISO 8601 format");
+                throw MessageWriter.mismatch(path, json, "a time in ISO 8601 format");
             }
         }
         if (isWrapper(name)) {

@@ -185,7 +185,7 @@ public record ParquetColumn(
         JsonNode member = value.get(type.getName());
         try {
             return member == null || member.isNull() ? null : convert(member, declared);
-        } catch (IllegalArgumentException | ArithmeticException | DateTimeException unfit) {
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException invalid) {
             throw new RecordMappingException(
                     "field " + type.getName() + " cannot be converted to " + typeName);
         }

@@ -77,7 +77,7 @@ final class MessageEncoder {
         }
     }
 
-    /** Loads the status that tells a requester that nobody will reply. */
+    /** Loads the status that tells a requester that its subject has no responders. */
     void loadNoResponders(Address inbox) {
         begin(inbox);
         block.writeCharSequence(HeaderBlocks.VERSION + " 503\r\n\r\n", US_ASCII);

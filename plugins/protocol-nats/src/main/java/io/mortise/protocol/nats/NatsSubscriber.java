@@ -70,7 +70,7 @@ final class NatsSubscriber implements Receiver {
             return;
         }
         var filter = new AddressFilter(text);
-        // A member that may read nothing would make the group keep messages for nobody.
+        // A member without read access would make the group keep undeliverable messages.
         if (group != null && !client.mayRead(filter.within())) {
             done.accept(
                     NatsError.ofSubscription(

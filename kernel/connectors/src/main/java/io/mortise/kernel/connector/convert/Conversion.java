@@ -51,13 +51,13 @@ public final class Conversion {
         private Content convert(Content content, UnaryOperator<Content> by) {
             try {
                 return by.apply(content);
-            } catch (RuntimeException unfit) {
-                if (unfit.getCause() instanceof RetriableException outage) {
+            } catch (RuntimeException failure) {
+                if (failure.getCause() instanceof RetriableException outage) {
                     throw new FormatUnavailableException(outage);
                 }
                 Stage stage =
                         name.startsWith(KEY_FORMAT) ? Stage.KEY_CONVERTER : Stage.VALUE_CONVERTER;
-                throw new RecordConversionException(stage, name, unfit);
+                throw new RecordConversionException(stage, name, failure);
             }
         }
     }
@@ -251,8 +251,8 @@ public final class Conversion {
     private boolean transform(TransformedRecord record) {
         try {
             return transforms.apply(record);
-        } catch (RuntimeException unfit) {
-            throw new RecordConversionException(Stage.TRANSFORMATION, "transforms", unfit);
+        } catch (RuntimeException failure) {
+            throw new RecordConversionException(Stage.TRANSFORMATION, "transforms", failure);
         }
     }
 }

@@ -50,7 +50,7 @@ public final class SinkConversion {
         }
         List<SinkRecord> converted = new ArrayList<>(records.size());
         IdentityHashMap<SinkRecord, SinkRecord> originals = new IdentityHashMap<>();
-        Map<Stage, List<RejectedRecord>> unfit = new EnumMap<>(Stage.class);
+        Map<Stage, List<RejectedRecord>> invalid = new EnumMap<>(Stage.class);
         RejectedRecord stopped = null;
         for (SinkRecord record : records) {
             try {
@@ -65,10 +65,10 @@ public final class SinkConversion {
                     stopped = rejected;
                     break;
                 }
-                unfit.computeIfAbsent(e.stage(), first -> new ArrayList<>()).add(rejected);
+                invalid.computeIfAbsent(e.stage(), first -> new ArrayList<>()).add(rejected);
             }
         }
-        unfit.forEach(rejections::add);
+        invalid.forEach(rejections::add);
         if (!converted.isEmpty()) {
             put(task, converted, rejections, originals);
         }
@@ -103,16 +103,19 @@ public final class SinkConversion {
         return new RejectedRecord(source, rejected.why());
     }
 
-    private static void stop(SinkTask task, RejectedRecord unfit) throws Exception {
+    private static void stop(SinkTask task, RejectedRecord invalid) throws Exception {
         if (task.flush() == null || task.finish() == null) {
-            throw new RejectedRecordException(unfit);
+            throw new RejectedRecordException(invalid);
         }
-        SinkRecord record = unfit.source();
+        SinkRecord record = invalid.source();
         throw new RefusedException(
                 Reason.INVALID_REQUEST,
                 "record %s-%d offset %d: %s"
                         .formatted(
-                                record.topic(), record.partition(), record.offset(), unfit.why()));
+                                record.topic(),
+                                record.partition(),
+                                record.offset(),
+                                invalid.why()));
     }
 
     /**

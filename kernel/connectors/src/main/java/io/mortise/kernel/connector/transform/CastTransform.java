@@ -115,18 +115,18 @@ final class CastTransform implements Transform {
 
     private static JsonNode finite(String name, JsonNode value, JsonNode result) {
         if (Double.isInfinite(result.doubleValue())) {
-            throw unfit(name, value, "a number in the range of the floating-point type");
+            throw mismatch(name, value, "a number in the range of the floating-point type");
         }
         return result;
     }
 
     private static JsonNode whole(String name, JsonNode value, long least, long most) {
         if (value.isTextual() && !value.textValue().strip().matches("[+-]?\\d+")) {
-            throw unfit(name, value, "a whole number");
+            throw mismatch(name, value, "a whole number");
         }
         BigInteger number = number(name, value).setScale(0, RoundingMode.DOWN).toBigInteger();
         if (number.bitLength() > 63 || number.longValue() < least || number.longValue() > most) {
-            throw unfit(name, value, "a whole number from " + least + " to " + most);
+            throw mismatch(name, value, "a whole number from " + least + " to " + most);
         }
         return new LongNode(number.longValue());
     }
@@ -145,9 +145,9 @@ final class CastTransform implements Transform {
                     return number;
                 }
             }
-            throw unfit(name, value, "a number of at most " + MAX_DIGITS + " digits");
+            throw mismatch(name, value, "a number of at most " + MAX_DIGITS + " digits");
         } catch (NumberFormatException e) {
-            throw unfit(name, value, "a number");
+            throw mismatch(name, value, "a number");
         }
     }
 
@@ -155,14 +155,14 @@ final class CastTransform implements Transform {
         if (value.isTextual()) {
             String text = value.textValue().strip();
             if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-                throw unfit(name, value, "true or false");
+                throw mismatch(name, value, "true or false");
             }
             return BooleanNode.valueOf(text.equalsIgnoreCase("true"));
         }
         return BooleanNode.valueOf(number(name, value).signum() != 0);
     }
 
-    private static IllegalArgumentException unfit(String name, JsonNode value, String wanted) {
+    private static IllegalArgumentException mismatch(String name, JsonNode value, String wanted) {
         String text = value.asText();
         return new IllegalArgumentException(
                 name

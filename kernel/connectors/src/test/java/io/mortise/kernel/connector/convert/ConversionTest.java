@@ -77,7 +77,7 @@ class ConversionTest {
         Conversion conversion = conversion(settings);
         assertThat(faults).isEmpty();
         new SinkConversion(conversion, tolerant)
-                .put(new Task(), List.of(records), (stage, unfit) -> rejected.addAll(unfit));
+                .put(new Task(), List.of(records), (stage, invalid) -> rejected.addAll(invalid));
     }
 
     @Test
@@ -142,11 +142,11 @@ class ConversionTest {
     @Test
     void rejectsRecordsAsTheyWere() throws Exception {
         byte[] noText = {(byte) 0xff};
-        SinkRecord unfit = record(2, noText);
+        SinkRecord invalid = record(2, noText);
         SinkRecord refused = record(3, "no");
-        carry(Map.of("value.format", "text"), true, record(1, "a"), unfit, refused);
+        carry(Map.of("value.format", "text"), true, record(1, "a"), invalid, refused);
         assertThat(put).extracting(SinkRecord::offset).containsExactly(1L);
-        assertThat(rejected).extracting(RejectedRecord::source).containsExactly(unfit, refused);
+        assertThat(rejected).extracting(RejectedRecord::source).containsExactly(invalid, refused);
     }
 
     @Test

@@ -143,7 +143,7 @@ class KafkaTransformsTest {
                         List.of(new Header("old", "o".getBytes(UTF_8))));
         try {
             assertThat(transforms.apply(record)).isTrue();
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             return "refused";
         }
         Map<String, String> headers = new TreeMap<>();
@@ -183,7 +183,7 @@ class KafkaTransformsTest {
                             after.key() == null ? "" : sorted(json(after.key(), settings)),
                             after.value() == null ? "" : sorted(json(after.value(), settings)),
                             headers);
-        } catch (ConnectException | NullPointerException unfit) {
+        } catch (ConnectException | NullPointerException invalid) {
             // Kafka refuses tombstones, in which there is nothing to change
             boolean passes = type.startsWith("MaskField") || type.startsWith("HeaderFrom");
             return passes && value.isEmpty() ? AS_IT_WAS : "refused";

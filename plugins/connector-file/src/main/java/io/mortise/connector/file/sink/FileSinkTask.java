@@ -74,8 +74,8 @@ public final class FileSinkTask implements SinkTask {
             byte[] line = new byte[0];
             try {
                 line = writer.line(record.value());
-            } catch (IllegalArgumentException unfit) {
-                var refused = new RejectedRecord(record, String.valueOf(unfit.getMessage()));
+            } catch (IllegalArgumentException invalid) {
+                var refused = new RejectedRecord(record, String.valueOf(invalid.getMessage()));
                 if (!tolerant) {
                     stop = refused;
                     break;

@@ -156,15 +156,15 @@ public final class FileSourceTask implements SourceTask {
                     unreportedPositions.remove(nameOf(path));
                     return value;
                 }
-            } catch (InvalidLineException unfit) {
+            } catch (InvalidLineException invalid) {
                 if (!tolerant) {
                     String what =
                             "%s, before byte %d: %s"
-                                    .formatted(path, file.place().bytes(), unfit.getMessage());
+                                    .formatted(path, file.place().bytes(), invalid.getMessage());
                     failure = new RefusedException(Reason.INVALID_REQUEST, what);
                     return null;
                 }
-                skip(path, file.place(), unfit);
+                skip(path, file.place(), invalid);
                 continue;
             }
             if (file.isAt(path) && !file.isTruncated()) {
@@ -188,13 +188,13 @@ public final class FileSourceTask implements SourceTask {
         }
     }
 
-    private void skip(Path path, FilePosition place, InvalidLineException unfit) {
+    private void skip(Path path, FilePosition place, InvalidLineException invalid) {
         String name = nameOf(path);
         places.put(name, place);
         unreportedPositions.put(name, new SourcePosition(name, place.offset()));
-        byte[] line = unfit.line().getBytes(UTF_8);
+        byte[] line = invalid.line().getBytes(UTF_8);
         skippedBytes += line.length;
-        skipped.add(new Skipped(record(path, line), false, String.valueOf(unfit.getMessage())));
+        skipped.add(new Skipped(record(path, line), false, String.valueOf(invalid.getMessage())));
     }
 
     /** Handles the end of a file that was renamed, replaced, deleted or truncated. */

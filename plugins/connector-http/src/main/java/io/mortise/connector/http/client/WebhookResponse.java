@@ -26,7 +26,7 @@ public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
         /** The server is busy or failing. The request is retried later. */
         LATER,
         /** The server permanently rejects this content. */
-        UNFIT,
+        INVALID,
         /** No request will succeed until the settings are changed. */
         MISCONFIGURED
     }
@@ -51,7 +51,7 @@ public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
 
     private static Meaning meaning(int status) {
         return switch (status) {
-            case 400, 409, 413, 415, 422 -> Meaning.UNFIT;
+            case 400, 409, 413, 415, 422 -> Meaning.INVALID;
             case 408, 425, 429 -> Meaning.LATER;
             case 501, 505 -> Meaning.MISCONFIGURED;
             default ->

@@ -194,7 +194,7 @@ final class EnrichTask extends RecordProcessor {
             return response.body();
         }
         WebhookResponse answer = Objects.requireNonNull(webhook).classify(response);
-        if (answer.meaning() == WebhookResponse.Meaning.UNFIT) {
+        if (answer.meaning() == WebhookResponse.Meaning.INVALID) {
             throw new IllegalArgumentException(answer.text());
         }
         // Earlier results are committed first. The next attempt then fails at its first record.

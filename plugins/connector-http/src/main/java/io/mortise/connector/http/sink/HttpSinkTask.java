@@ -125,7 +125,7 @@ final class HttpSinkTask implements SinkTask {
                 notBeforeMillis = clock.wallMillis() + answer.waitMillis();
                 throw new RetriableException(answer.text(), null);
             }
-            case UNFIT -> {
+            case INVALID -> {
                 if (alone) {
                     reject(first, answer.text(), rejections);
                 } else { // bisect the batch to find the rejected record

@@ -136,7 +136,7 @@ final class MySqlCatalog {
     private static List<List<String>> uniqueKeys(Connection connection, String table)
             throws SQLException {
         Map<String, List<String>> keys = new LinkedHashMap<>();
-        Set<String> unfit = new HashSet<>();
+        Set<String> unusable = new HashSet<>();
         ofTable(
                 connection,
                 UNIQUE,
@@ -147,13 +147,13 @@ final class MySqlCatalog {
                     if (column == null
                             || row.getString(3) != null
                             || "YES".equals(row.getString(4))) {
-                        unfit.add(index);
+                        unusable.add(index);
                     } else {
                         keys.computeIfAbsent(index, it -> new ArrayList<>()).add(column);
                     }
                     return index;
                 });
-        keys.keySet().removeAll(unfit);
+        keys.keySet().removeAll(unusable);
         return List.copyOf(keys.values());
     }
 

@@ -49,7 +49,7 @@ final class SinkRun {
     private final SinkTask task;
     private final Collection<TopicPartition> assigned;
     private final HostedSinkTaskContext surroundings;
-    private final ErrantRecords unfit = new ErrantRecords();
+    private final ErrantRecords errantRecords = new ErrantRecords();
     private final boolean tolerant;
     private final long commitNanos;
 
@@ -95,7 +95,11 @@ final class SinkRun {
                         : null;
         this.surroundings =
                 new HostedSinkTaskContext(
-                        config, assigned, tolerant ? unfit : null, bench.parts().metrics(), member);
+                        config,
+                        assigned,
+                        tolerant ? errantRecords : null,
+                        bench.parts().metrics(),
+                        member);
         this.writesAtOnce = inherits("preCommit") && inherits("flush");
     }
 
@@ -126,7 +130,7 @@ final class SinkRun {
     void put(List<io.mortise.spi.connector.SinkRecord> records, Rejections rejections)
             throws Exception {
         bench.connector().check();
-        unfit.to(rejections);
+        errantRecords.to(rejections);
         idle = false;
         List<SinkRecord> batch = new ArrayList<>(records.size());
         RejectedRecord stopped = null;
@@ -148,12 +152,12 @@ final class SinkRun {
                     stopped = new RejectedRecord(record, Failures.describe(unconvertible));
                     break;
                 }
-                unfit.add(record, unconvertible);
+                errantRecords.add(record, unconvertible);
             }
             taken++;
         }
         deliver(batch);
-        unfit.handOver();
+        errantRecords.handOver();
         for (var record : records.subList(0, taken)) {
             put.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
         }
@@ -250,7 +254,8 @@ final class SinkRun {
             commit();
             lastCommit = clock.nanoTime();
         }
-        unfit.handOver(); // stores records rejected during the commit before offsets advance
+        errantRecords
+                .handOver(); // stores records rejected during the commit before offsets advance
         return safe;
     }
 

@@ -20,14 +20,14 @@ import java.util.List;
  * @param collection the target collection
  * @param model the operation, or null if there is nothing to write
  * @param again the fallback if an inserted document already exists, or null if that is an error
- * @param unfit the reason why the record is rejected, or null if it is not
+ * @param rejectionReason the reason why the record is rejected, or null if it is not
  */
 public record Write(
         SinkRecord source,
         String collection,
         @Nullable WriteModel<BsonDocument> model,
         @Nullable WriteModel<BsonDocument> again,
-        @Nullable String unfit) {
+        @Nullable String rejectionReason) {
     /** Returns a copy with the given operation. */
     Write with(@Nullable WriteModel<BsonDocument> how) {
         return new Write(source, collection, how, null, null);

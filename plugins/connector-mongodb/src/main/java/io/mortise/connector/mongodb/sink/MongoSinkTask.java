@@ -167,8 +167,8 @@ final class MongoSinkTask implements SinkTask {
         int passed = 0;
         for (Write write : writes) {
             SinkRecord source = write.source();
-            if (write.unfit() != null) {
-                rejected.add(new RejectedRecord(source, write.unfit()));
+            if (write.rejectionReason() != null) {
+                rejected.add(new RejectedRecord(source, write.rejectionReason()));
                 if (!tolerant) {
                     break;
                 }

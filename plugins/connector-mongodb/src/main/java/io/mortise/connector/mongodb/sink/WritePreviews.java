@@ -22,8 +22,8 @@ final class WritePreviews {
     private WritePreviews() {}
 
     static RecordPreview of(Write write) {
-        if (write.unfit() != null) {
-            return RecordPreview.rejected(write.unfit());
+        if (write.rejectionReason() != null) {
+            return RecordPreview.rejected(write.rejectionReason());
         }
         String collection = write.collection();
         return switch (write.model()) {

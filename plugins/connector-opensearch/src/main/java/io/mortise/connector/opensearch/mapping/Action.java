@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lines the lines of the bulk request, each with its line feed; empty if there is nothing to
  *     write
- * @param unfit the reason why the record is rejected, or null if it can be written
+ * @param rejectionReason the reason why the record is rejected, or null if it can be written
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
-public record Action(SinkRecord source, byte[] lines, @Nullable String unfit) {
+public record Action(SinkRecord source, byte[] lines, @Nullable String rejectionReason) {
     /** Returns an action that rejects the same record for the given reason. */
     public Action refused(String why) {
         return new Action(source, new byte[0], why);

@@ -118,8 +118,8 @@ public final class ActionMapper {
     /** Shows the lines that a bulk request would have for a record. */
     public RecordPreview preview(SinkRecord source) {
         Action action = map(source);
-        return action.unfit() != null
-                ? RecordPreview.rejected(action.unfit())
+        return action.rejectionReason() != null
+                ? RecordPreview.rejected(action.rejectionReason())
                 : new RecordPreview(
                         operation(source),
                         index.of(source),

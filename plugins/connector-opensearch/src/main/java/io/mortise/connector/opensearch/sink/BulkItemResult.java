@@ -22,7 +22,7 @@ record BulkItemResult(Kind kind, String why) {
         /** A temporary failure. The document is sent again. */
         BUSY,
         /** A permanent failure. The record is rejected. */
-        UNFIT
+        INVALID
     }
 
     private static final int CONFLICT = 409;
@@ -60,7 +60,7 @@ record BulkItemResult(Kind kind, String why) {
         String reason = error.path("reason").asText();
         if (status == CONFLICT && isFromOtherPartition(reason)) {
             return new BulkItemResult(
-                    Kind.UNFIT,
+                    Kind.INVALID,
                     "the document has a higher version from another partition or"
                             + " topic; set write.method=upsert if keys move between partitions");
         }
@@ -82,7 +82,7 @@ record BulkItemResult(Kind kind, String why) {
         }
         boolean invalid =
                 DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();
-        return new BulkItemResult(invalid ? Kind.UNFIT : Kind.BUSY, why);
+        return new BulkItemResult(invalid ? Kind.INVALID : Kind.BUSY, why);
     }
 
     private static boolean isFromOtherPartition(String conflict) {

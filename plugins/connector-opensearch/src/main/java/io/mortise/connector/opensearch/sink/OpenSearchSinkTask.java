@@ -56,7 +56,7 @@ final class OpenSearchSinkTask implements SinkTask {
         for (SinkRecord record : records) {
             Action action = mapper.map(record);
             all.add(action);
-            if (action.unfit() != null && !tolerant) {
+            if (action.rejectionReason() != null && !tolerant) {
                 break; // later records must not be written
             }
         }
@@ -82,7 +82,7 @@ final class OpenSearchSinkTask implements SinkTask {
     private void write(List<Action> actions, List<RejectedRecord> rejected) throws Exception {
         List<Integer> left = new ArrayList<>();
         for (int i = 0; i < actions.size(); i++) {
-            if (actions.get(i).unfit() == null) {
+            if (actions.get(i).rejectionReason() == null) {
                 left.add(i);
             }
         }
@@ -103,8 +103,8 @@ final class OpenSearchSinkTask implements SinkTask {
             }
         }
         for (Action action : actions) {
-            if (action.unfit() != null) {
-                var one = new RejectedRecord(action.source(), action.unfit());
+            if (action.rejectionReason() != null) {
+                var one = new RejectedRecord(action.source(), action.rejectionReason());
                 if (!tolerant) {
                     throw new RejectedRecordException(one);
                 }
@@ -128,7 +128,7 @@ final class OpenSearchSinkTask implements SinkTask {
         for (int i = 0; i < which.size(); i++) {
             BulkItemResult verdict = BulkItemResult.of(answer.body().path("items").path(i));
             int place = which.get(i);
-            if (verdict.kind() == BulkItemResult.Kind.UNFIT) {
+            if (verdict.kind() == BulkItemResult.Kind.INVALID) {
                 actions.set(place, actions.get(place).refused(verdict.why()));
             } else if (verdict.kind() == BulkItemResult.Kind.BUSY) {
                 busy = verdict.why();
@@ -138,7 +138,7 @@ final class OpenSearchSinkTask implements SinkTask {
         return again.isEmpty() || mapper.versioned()
                 ? again
                 : which.subList(which.indexOf(again.getFirst()), which.size()).stream()
-                        .filter(place -> actions.get(place).unfit() == null)
+                        .filter(place -> actions.get(place).rejectionReason() == null)
                         .toList();
     }
 

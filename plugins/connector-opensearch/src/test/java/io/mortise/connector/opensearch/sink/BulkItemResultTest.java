@@ -35,8 +35,8 @@ class BulkItemResultTest {
         "validation_exception,too many shards,BUSY",
         "unknown_exception,unknown,BUSY",
         "illegal_argument_exception,no write index is defined for alias,BUSY",
-        "illegal_argument_exception,Document contains an immense term,UNFIT",
-        "document_parsing_exception,failed to parse,UNFIT"
+        "illegal_argument_exception,Document contains an immense term,INVALID",
+        "document_parsing_exception,failed to parse,INVALID"
     })
     void onlyErrorsOfTheDocumentRejectIt(String type, String reason, BulkItemResult.Kind kind) {
         var item = new ObjectMapper().createObjectNode();

@@ -23,11 +23,14 @@ import java.util.stream.Stream;
  * The Redis commands for one record, or the reason why it is rejected.
  *
  * @param key the key that must have the sink's type or not exist; null if no check is needed
- * @param unfit the reason why the record can never be written, or null if it can be
+ * @param rejectionReason the reason why the record can never be written, or null if it can be
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Write(
-        SinkRecord source, byte @Nullable [] key, List<Step> steps, @Nullable String unfit) {
+        SinkRecord source,
+        byte @Nullable [] key,
+        List<Step> steps,
+        @Nullable String rejectionReason) {
     /** One command. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Step(Command command, byte[]... arguments) {}
@@ -39,8 +42,8 @@ public record Write(
 
     /** Shows the commands, one on each line, with arguments quoted as redis-cli quotes them. */
     public RecordPreview preview() {
-        if (unfit != null) {
-            return RecordPreview.rejected(unfit);
+        if (rejectionReason != null) {
+            return RecordPreview.rejected(rejectionReason);
         }
         if (steps.isEmpty()) {
             return RecordPreview.skipped("it has no fields");

@@ -131,8 +131,8 @@ final class RedisSinkTask implements SinkTask {
         var batch = new Batch(new ArrayList<>(), new HashMap<>(), new ArrayList<>());
         for (Write write : writes) {
             SinkRecord source = write.source();
-            if (write.unfit() != null) {
-                batch.rejected.add(new RejectedRecord(source, write.unfit()));
+            if (write.rejectionReason() != null) {
+                batch.rejected.add(new RejectedRecord(source, write.rejectionReason()));
                 if (!tolerant) {
                     break;
                 }

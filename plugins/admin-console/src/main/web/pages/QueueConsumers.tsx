@@ -4,9 +4,9 @@
 import { path } from "../api/client";
 import { useResource } from "../api/hooks";
 import type { Answer } from "../api/types";
-import { href } from "../route";
 import { count, duration } from "../text/format";
 import { Await, Badge, Card, Empty } from "../ui/layout";
+import { clientAt, OptionalNameLink } from "../ui/Name";
 import { PAGE_ROWS, Table } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
 
@@ -45,9 +45,7 @@ export function QueueConsumers({ queue }: { queue: string }) {
                 "Client",
                 (it) => (
                   <>
-                    <a href={`${href("clients")}?search=${encodeURIComponent(it.address)}`}>
-                      <TextOr value={it.client} otherwise="without a name" most={200} />
-                    </a>
+                    <OptionalNameLink to={clientAt(it.address)} name={it.client} />
                     <small>
                       <Text value={it.address} />
                     </small>

@@ -6,9 +6,8 @@ import { useResource } from "../api/hooks";
 import { href } from "../route";
 import { count } from "../text/format";
 import { Await, Card, Empty, Protocol } from "../ui/layout";
-import { NameLink } from "../ui/Name";
+import { NameLink, OptionalNameLink } from "../ui/Name";
 import { LocalList, PAGE_ROWS, Table, useCursors } from "../ui/tables";
-import { TextOr } from "../ui/Text";
 
 export interface Reader {
   kind: "group" | "queue" | "subscriber" | "connector";
@@ -45,15 +44,7 @@ export function TopicConsumers({ topic }: { topic: string }) {
               rows={consumers}
               empty={<Empty title="No group, queue or connected subscriber reads this topic" />}
               columns={[
-                [
-                  "Name",
-                  (it) => (
-                    <a href={readerAddress(it)}>
-                      <TextOr value={it.name} otherwise="unnamed" most={200} />
-                    </a>
-                  ),
-                  "name",
-                ],
+                ["Name", (it) => <OptionalNameLink to={readerAddress(it)} name={it.name} />, "name"],
                 ["Kind", (it) => it.kind],
                 ["Protocol", (it) => it.protocol && <Protocol id={it.protocol} />, "minor"],
                 ["Connected", (it) => count(it.consumers), "number minor"],

@@ -8,8 +8,9 @@ import type { Rates, TopicRow } from "../api/types";
 import { href } from "../route";
 import { bytes, count, plural, rate } from "../text/format";
 import { Await, Card, Protocol } from "../ui/layout";
+import { clientAt, NameLink, OptionalNameLink } from "../ui/Name";
 import { History, NoProgress } from "../ui/rates";
-import { Text, TextOr } from "../ui/Text";
+import { Text } from "../ui/Text";
 import { type Reader, readerAddress } from "./TopicConsumers";
 import "./TopicFlow.css";
 
@@ -17,11 +18,13 @@ interface Flow {
   rates: Rates;
   protocols: { protocol: string; rates: Rates }[];
   clients: { protocol: string; name: string; address: string; rates: Rates }[];
+  writingConnectors: { name: string; rate: number }[];
   readers: (Reader & { rate: number })[];
   readerCount: number;
 }
 
 const SHOWN_READERS = 8;
+const SHOWN_CONNECTORS = 8;
 const SHOWN_CLIENTS = 3;
 
 /** Clients and logs are counted at slightly different moments, so a smaller remainder means nothing. */
@@ -59,9 +62,7 @@ function protocolNodes(flow: Flow, figure: "messagesIn" | "messagesOut") {
           .slice(0, SHOWN_CLIENTS)
           .map((it) => (
             <small>
-              <a href={`${href("clients")}?search=${encodeURIComponent(it.address)}`}>
-                <TextOr value={it.name} otherwise={it.address} most={40} />
-              </a>{" "}
+              <OptionalNameLink to={clientAt(it.address)} name={it.name} otherwise={it.address} most={40} />{" "}
               {rate(it.rates[figure])}/s
             </small>
           ))}
@@ -69,14 +70,32 @@ function protocolNodes(flow: Flow, figure: "messagesIn" | "messagesOut") {
     ));
 }
 
+function totalRate(connectors: Flow["writingConnectors"]) {
+  return connectors.reduce((sum, it) => sum + it.rate, 0);
+}
+
+function connectorNodes({ writingConnectors }: Flow) {
+  const nodes = writingConnectors.slice(0, SHOWN_CONNECTORS).map((it) => (
+    <Node key={`connector/${it.name}`} perSecond={it.rate}>
+      <NameLink section="connectors" name={it.name} />
+      <small>connector</small>
+    </Node>
+  ));
+  const rest = writingConnectors.slice(SHOWN_CONNECTORS);
+  if (rest.length) nodes.push(<Node perSecond={totalRate(rest)}>{plural(rest.length, "more connector")}</Node>);
+  return nodes;
+}
+
 function Picture({ topic, flow }: { topic: TopicRow; flow: Flow }) {
-  const other = flow.protocols.reduce((rest, it) => rest - it.rates.messagesIn, flow.rates.messagesIn);
-  const writers = protocolNodes(flow, "messagesIn");
+  const other =
+    flow.protocols.reduce((rest, it) => rest - it.rates.messagesIn, flow.rates.messagesIn) -
+    totalRate(flow.writingConnectors);
+  const writers = [...protocolNodes(flow, "messagesIn"), ...connectorNodes(flow)];
   if (other > flow.rates.messagesIn * MIN_OTHER_SHARE) {
     writers.push(
       <Node perSecond={other}>
-        <b>The broker</b>
-        <small>connectors, queries, the HTTP API, dead letters and delayed messages</small>
+        <b>Other writers</b>
+        <small>such as the HTTP API, dead letters and delayed messages</small>
       </Node>,
     );
   }

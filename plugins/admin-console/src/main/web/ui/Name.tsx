@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { href } from "../route";
-import { Text } from "./Text";
+import { Text, TextOr } from "./Text";
 
 /** A name that somebody else chose, as a link to its page in a section. */
 export function NameLink({ section, name }: { section: string; name: string }) {
@@ -11,6 +11,30 @@ export function NameLink({ section, name }: { section: string; name: string }) {
       <Text value={name} most={200} />
     </a>
   );
+}
+
+/** A link whose text is a name that a client chose, and that may be empty. */
+export function OptionalNameLink({
+  to,
+  name,
+  otherwise = "without a name",
+  most = 200,
+}: {
+  to: string;
+  name: string;
+  otherwise?: string;
+  most?: number;
+}) {
+  return (
+    <a href={to}>
+      <TextOr value={name} otherwise={otherwise} most={most} />
+    </a>
+  );
+}
+
+/** Returns the page that lists the connection from a host and port. */
+export function clientAt(address: string): string {
+  return `${href("clients")}?search=${encodeURIComponent(address)}`;
 }
 
 /** Arguments or settings, one in each line. */

@@ -55,7 +55,7 @@ class LoadPagesTest {
             clients.admin()
                     .createTopics(
                             Stream.concat(
-                                            Stream.of("orders"),
+                                            Stream.of("orders", "partners"),
                                             IntStream.range(1, TOPICS).mapToObj(it -> "idle-" + it))
                                     .map(it -> new NewTopic(it, 1, (short) 1))
                                     .toList())
@@ -81,7 +81,7 @@ class LoadPagesTest {
                 browser.step(
                         "flow",
                         "orders",
-                        "web-shop,kiosk-7,call-centre",
+                        "web-shop,kiosk-7,call-centre,partner-import",
                         "billing,reports,invoices,shipping,archive,dashboard");
             }
             assertThat(running.isDone()).as("the load has failed").isFalse();
@@ -110,6 +110,9 @@ class LoadPagesTest {
                                     .collect(Collectors.toSet());
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
                     return protocols == 3
+                            && flow.path("writingConnectors")
+                                    .findValuesAsText("name")
+                                    .equals(List.of("partner-import"))
                             && working.equals(Set.of("billing", "invoices", "archive"));
                 });
         assertThat(api.call("GET", "/queues?sort=growth").at("/queues/0/name").asText())
@@ -165,6 +168,22 @@ class LoadPagesTest {
                                 "SELECT payload.total FROM input WHERE payload.total > 100",
                                 "output.topic",
                                 "large")));
+        api.call(
+                "POST",
+                "/connectors",
+                Map.of(
+                        "name",
+                        "partner-import",
+                        "plugin",
+                        "connector-sql",
+                        "topics",
+                        List.of("partners"),
+                        "settings",
+                        Map.of(
+                                "sql",
+                                "SELECT payload.total FROM input",
+                                "output.topic",
+                                "orders")));
         clients.admin()
                 .alterConsumerGroupOffsets(
                         "reports",
@@ -197,6 +216,7 @@ class LoadPagesTest {
                                             .topic("orders/kiosk")
                                             .payload(order.getBytes(UTF_8))
                                             .send());
+            shop.send(new ProducerRecord<>("partners", order));
             billing.poll(Duration.ofMillis(10));
             billing.commitAsync();
             try {

@@ -84,6 +84,17 @@ public final class TopicFlowRoutes {
                                                 it.rates()))
                         .toList());
         flow.put(
+                "writingConnectors",
+                load.writingConnectors().of(topic.id()).stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE,
+                                                ResourceType.CONNECTOR,
+                                                it.name()))
+                        .limit(MAX_ROWS)
+                        .toList());
+        flow.put(
                 "readers",
                 all.items().stream()
                         .map(it -> row(topic, it))

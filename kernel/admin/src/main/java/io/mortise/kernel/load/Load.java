@@ -17,6 +17,7 @@ public final class Load {
     private final LoadBoard clients;
     private final ReaderRates groupsByTopic = new ReaderRates();
     private final ReaderRates connectorsByTopic = new ReaderRates();
+    private final WriterRates writingConnectors = new WriterRates();
     private volatile Map<TopicId, TopicTraffic> traffic = Map.of();
 
     public Load(BrokerMetrics metrics) {
@@ -53,6 +54,10 @@ public final class Load {
 
     public ReaderRates connectorsByTopic() {
         return connectorsByTopic;
+    }
+
+    public WriterRates writingConnectors() {
+        return writingConnectors;
     }
 
     public TopicTraffic trafficOf(Topic topic) {

@@ -80,6 +80,7 @@ public final class LoadSampler implements Registration {
         double seconds = secondsSince(sampledNanos);
         sampledNanos = clock.nanoTime();
         sampleTopics(reports, seconds);
+        load.writingConnectors().update(seconds);
         sampleQueues(seconds);
         sampleClients(reports, seconds);
         var _ = load.connectorsByTopic().update(connectors, seconds);

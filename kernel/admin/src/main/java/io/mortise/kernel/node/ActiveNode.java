@@ -8,6 +8,7 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.load.WriterRates;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.position.Positions;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
  * @param cluster null on a single node
  * @param recovered true once the stored queues and sessions have been replayed
  * @param readers receives the kinds of readers that a service adds
+ * @param writers counts the messages that connectors write
  * @param secretDirectories the folders with the files that settings may refer to
  */
 public record ActiveNode(
@@ -44,5 +46,6 @@ public record ActiveNode(
         RunningProtocols protocols,
         AdminRouter admin,
         Consumer<TopicReaders> readers,
+        WriterRates writers,
         BackupRoutes.Source backups,
         List<Path> secretDirectories) {}

@@ -3051,7 +3051,7 @@ components:
               size: {type: integer, format: int64, description: 'The stored bytes of a topic, the backlog of a queue, the lag of a group, or 0'}
     TopicFlow:
       type: object
-      required: [rates, protocols, clients, readers, readerCount]
+      required: [rates, protocols, clients, writingConnectors, readers, readerCount]
       properties:
         rates: {$ref: '#/components/schemas/Rates'}
         protocols:
@@ -3067,6 +3067,13 @@ components:
             type: object
             required: [protocol, name, address, rates]
             properties: {protocol: {type: string}, name: {type: string}, address: {type: string}, rates: {$ref: '#/components/schemas/Rates'}}
+        writingConnectors:
+          description: The 100 busiest sources and processors that write to the topic and that the caller may describe
+          type: array
+          items:
+            type: object
+            required: [name, rate]
+            properties: {name: {type: string}, rate: {type: number, description: Messages per second}}
         readers:
           description: The 100 groups, queues and connectors with the largest backlogs
           type: array

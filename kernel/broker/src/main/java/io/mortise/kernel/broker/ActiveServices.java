@@ -327,6 +327,7 @@ final class ActiveServices {
         MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing(), quotas);
         var dependents = new TopicDependents(readers, scheduler, readiness::areSessionsReplayed);
         topics.checkDeletionsWith(dependents::requireNone);
+        var load = new Load(environment.metrics());
         topics.checkDiscardsWith(dependents::requireNoneForDiscard);
         var active =
                 new ActiveNode(
@@ -343,12 +344,12 @@ final class ActiveServices {
                         protocols,
                         admin,
                         readers::add,
+                        load.writingConnectors(),
                         this::backupSource,
                         options.secretDirectories());
         for (NodeService service : node.core().services().all()) {
             service.activate(active);
         }
-        var load = new Load(environment.metrics());
         TopicRoutes.add(admin, topics, protocols, dependents, load.topics());
         TopicFlowRoutes.add(admin, topics, readers, load);
         TopicConsumerRoutes.add(admin, topics, readers, sessions.directory());

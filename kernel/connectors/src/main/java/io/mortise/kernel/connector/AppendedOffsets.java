@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 
 /** The offsets assigned to a source's batches. Offsets of single records are computed on demand. */
@@ -43,6 +44,13 @@ final class AppendedOffsets {
                                     next.computeIfAbsent(partition, this::offsets).nextLong()));
         }
         return places;
+    }
+
+    /** Passes the partition and the number of records of each batch to {@code action}. */
+    void forEachBatch(ObjLongConsumer<Partition> action) {
+        batches.forEach(
+                (partition, ranges) ->
+                        ranges.forEach(it -> action.accept(partition, it.end() - it.base())));
     }
 
     private PrimitiveIterator.OfLong offsets(Partition partition) {

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -26,7 +27,14 @@ public record ConnectorServices(
         BrokerMetrics metrics,
         int restoredEpoch,
         ProcessorMemory memory,
-        Formats formats) {
+        Formats formats,
+        WriteCounter writes) {
+    /** Counts the records that sources and processors append. Thread-safe. */
+    @FunctionalInterface
+    public interface WriteCounter {
+        void add(String connector, TopicId topic, long records);
+    }
+
     /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
             Topics topics,
@@ -36,7 +44,8 @@ public record ConnectorServices(
             Transactions transactions,
             BrokerMetrics metrics,
             int restoredEpoch,
-            ProcessorMemory memory) {
+            ProcessorMemory memory,
+            WriteCounter writes) {
         this(
                 topics,
                 order,
@@ -46,7 +55,8 @@ public record ConnectorServices(
                 metrics,
                 restoredEpoch,
                 memory,
-                new Formats());
+                new Formats(),
+                writes);
     }
 
     /**

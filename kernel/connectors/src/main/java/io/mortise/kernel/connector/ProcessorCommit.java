@@ -200,7 +200,7 @@ final class ProcessorCommit implements AutoCloseable {
             for (int i = 0; i < records.size(); i++) {
                 appends.add(places.get(i), records.get(i));
             }
-            appends.finish();
+            group.countWrites(appends.finish());
             TaskGroup.await(transaction.commit(changes));
         } finally {
             transaction.abort(); // No effect after a commit.

@@ -198,8 +198,8 @@ final class SourceWork implements TaskThread.Work {
                 made.add(converted == null ? record : converted);
             } catch (UnroutableRecordException | RecordConversionException misfit) {
                 Stage stage =
-                        misfit instanceof RecordConversionException unfit
-                                ? unfit.stage()
+                        misfit instanceof RecordConversionException conversionFailure
+                                ? conversionFailure.stage()
                                 : Stage.KAFKA_PRODUCE;
                 misfits.computeIfAbsent(stage, first -> new ArrayList<>())
                         .add(rejected(record, String.valueOf(misfit.getMessage())));
@@ -290,7 +290,9 @@ final class SourceWork implements TaskThread.Work {
                     appends.add(place, records.get(i));
                 }
             }
-            return appends.finish();
+            AppendedOffsets offsets = appends.finish();
+            group.countWrites(offsets);
+            return offsets;
         }
     }
 }

@@ -163,6 +163,13 @@ final class TaskGroup implements AutoCloseable {
         return new TaskCounts(metrics, labels(index));
     }
 
+    /** Counts appended records for the flow of their topics. */
+    void countWrites(AppendedOffsets appended) {
+        appended.forEachBatch(
+                (partition, records) ->
+                        services.writes().add(definition.name(), partition.topic().id(), records));
+    }
+
     /** Registers the lag gauge of a task. */
     void showLag(int index, DoubleSupplier records) {
         metrics.gauge(

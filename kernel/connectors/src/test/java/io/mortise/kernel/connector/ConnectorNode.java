@@ -188,7 +188,8 @@ final class ConnectorNode implements AutoCloseable {
                         transactions,
                         brokerMetrics,
                         restoredEpoch,
-                        memory);
+                        memory,
+                        (_, _, _) -> {});
         runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
     }
 

@@ -59,7 +59,8 @@ public final class ConnectorService implements NodeService {
                         new ProcessorMemory(
                                 ProcessorMemory.shareOf(core.memory().stateLimitBytes()),
                                 node.positions()::heapBytes,
-                                core.memory()::admit));
+                                core.memory()::admit),
+                        node.writers()::add);
         var secrets =
                 new SecretReferences(
                         new ConfinedFiles(node.secretDirectories()),

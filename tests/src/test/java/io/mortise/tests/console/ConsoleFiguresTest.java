@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.rabbitmq.client.Channel;
 
 import io.mortise.tests.process.BrokerProcess;
 
@@ -36,6 +37,7 @@ import java.util.stream.IntStream;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class ConsoleFiguresTest {
     private static final int TOPICS = 10_000;
+    private static final int QUEUES = 10_000;
     private static final int SESSIONS = 20_000;
     private static final int MESSAGES = 1_000_000;
     private static final int AT_ONCE = 100;
@@ -50,6 +52,7 @@ final class ConsoleFiguresTest {
                 var browser = new Browser(broker)) {
             new ExampleLoad(broker).close();
             fillTopics(broker);
+            fillQueues(broker);
             fillSessions(broker);
             double without = percentOfACore(broker);
             browser.step("logInByLink", Browser.token(broker.command("console")));
@@ -63,6 +66,8 @@ final class ConsoleFiguresTest {
                             "overview",
                             "topics",
                             "topics?search=9999",
+                            "topics?sort=messagesIn",
+                            "topics?sort=bytes",
                             "topics/events",
                             "topics/events?start=offset&at=100000",
                             "topics/events?key=device-7",
@@ -77,6 +82,8 @@ final class ConsoleFiguresTest {
                             "groups",
                             "groups/billing",
                             "queues",
+                            "queues?sort=backlog",
+                            "queues?sort=messagesIn",
                             "queues/invoices.dead",
                             "connectors",
                             "new-connector",
@@ -120,6 +127,15 @@ final class ConsoleFiguresTest {
                                 "events",
                                 "device-" + i % SESSIONS,
                                 "{\"event\":" + i + ",\"text\":\"" + "x".repeat(70) + "\"}"));
+            }
+        }
+    }
+
+    private static void fillQueues(BrokerProcess broker) throws Exception {
+        try (var clients = new RealClients(broker)) {
+            Channel channel = clients.amqp("filler");
+            for (int i = 0; i < QUEUES; i++) {
+                channel.queueDeclare("jobs-" + i, true, false, false, null);
             }
         }
     }

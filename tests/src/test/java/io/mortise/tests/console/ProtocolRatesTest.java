@@ -1,0 +1,119 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.AdminClient;
+import io.mortise.tests.process.BrokerProcess;
+import io.mortise.tests.rocketmq.RocketClients;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * The rates count the clients of RocketMQ and NATS. {@link LoadPagesTest} has the other protocols.
+ */
+@Tag("system")
+@Timeout(400)
+class ProtocolRatesTest {
+    /** Publishes one message and receives it. */
+    private interface RoundTrip {
+        void run() throws Exception;
+    }
+
+    @Test
+    void countsRocketMqClients(@TempDir Path folder) throws Exception {
+        try (var broker = new BrokerProcess(folder).start();
+                var clients = new RocketClients("127.0.0.1:" + broker.rocketMqPort(), null)) {
+            broker.command("topic", "create", "orders");
+            var producer = clients.producer();
+            var inbox = clients.read("billing", "orders");
+            assertCounted(
+                    broker,
+                    "rocketmq",
+                    () -> {
+                        producer.send(RocketClients.message("orders", "x"));
+                        assertThat(inbox.texts(1)).containsExactly("x");
+                    });
+        }
+    }
+
+    @Test
+    void countsNatsClients(@TempDir Path folder) throws Exception {
+        int port = FreePorts.next();
+        try (var broker = new BrokerProcess(folder, "  nats: {port: " + port + "}\n").start()) {
+            broker.command("plugin", "install", "protocol-nats");
+            broker.command("topic", "create", "orders");
+            Duration timeout = Duration.ofMinutes(1);
+            try (var client =
+                    Nats.connect(
+                            Options.builder()
+                                    .server("nats://127.0.0.1:" + port)
+                                    .connectionTimeout(timeout)
+                                    .build())) {
+                var subscription = client.subscribe("orders.>");
+                client.flush(timeout);
+                assertCounted(
+                        broker,
+                        "nats",
+                        () -> {
+                            client.publish("orders.new", new byte[1]);
+                            assertThat(subscription.nextMessage(timeout)).isNotNull();
+                        });
+            }
+        }
+    }
+
+    /** Sends until the flow shows the protocol's clients, and then compares the totals. */
+    private static void assertCounted(BrokerProcess broker, String protocol, RoundTrip roundTrip)
+            throws Exception {
+        var api = new AdminClient(broker);
+        int sent = 0;
+        JsonNode flow;
+        do {
+            roundTrip.run();
+            sent++;
+            Thread.sleep(500);
+            flow = api.call("GET", "/topics/orders/flow");
+            assertThat(sent).as("messages sent without rates in %s", flow).isLessThan(120);
+        } while (!hasAllRates(flow.path("protocols")) || !hasAllRates(flow.path("clients")));
+        assertThat(flow.path("protocols").findValuesAsText("protocol")).containsExactly(protocol);
+        assertThat(flow.path("clients").findValuesAsText("protocol")).containsOnly(protocol);
+
+        int expected = sent;
+        for (String direction : List.of("in", "out")) {
+            String metric =
+                    "mortise_topic_"
+                            + direction
+                            + "_messages_total{tenant=\"default\",topic=\"orders\"}";
+            Await.until(
+                    metric,
+                    () -> {
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                        return api.metric(metric) >= expected;
+                    });
+            assertThat(api.metric(metric)).isEqualTo(expected);
+        }
+    }
+
+    private static boolean hasAllRates(JsonNode rows) {
+        return Stream.of("messagesIn", "bytesIn", "messagesOut", "bytesOut")
+                .allMatch(rate -> rows.findValues(rate).stream().anyMatch(it -> it.asDouble() > 0));
+    }
+}

@@ -3,6 +3,7 @@
 
 // Sorted lists, histories and the flow of a topic.
 
+import assert from "node:assert/strict";
 import { accessible, DESKTOP, follow, main, open, page, press, row, see } from "./browser.mjs";
 
 /** Checks a page, and saves it in both themes and two widths. */
@@ -22,6 +23,8 @@ export async function firstAfterOneClick(list, column, name) {
   await press(column);
   await see(name, main.locator("tbody tr").first());
   await capture(list);
+  const hiddenPixels = await main.locator("table").evaluate((it) => it.offsetWidth - it.parentElement.clientWidth);
+  assert.ok(hiddenPixels <= 1, `${hiddenPixels} pixels of the ${list} are cut off`);
 }
 
 export async function noProgress(list, name) {

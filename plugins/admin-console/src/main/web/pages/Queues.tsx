@@ -78,11 +78,11 @@ export function Queues() {
             ),
             "name",
           ],
-          ["Oldest message", (it) => <Ago millis={it.oldest} />, "minor"],
+          ["Oldest", (it) => <Ago millis={it.oldest} />, "minor"],
           ...RATE_COLUMNS,
           GROWTH_COLUMN,
           ["Ready", (it) => count(it.ready), "number", "backlog"],
-          ["Unacknowledged", (it) => count(it.unacknowledged), "number minor"],
+          ["Unacked", (it) => count(it.unacknowledged), "number minor"],
           ["Delayed", (it) => count(it.delayed), "number minor"],
           ["Consumers", (it) => count(it.consumers), "number"],
         ]}

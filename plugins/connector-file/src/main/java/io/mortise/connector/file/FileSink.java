@@ -42,14 +42,19 @@ final class FileSink implements SinkConnector {
         settings.add(Setting.text("path", "folder for the files; created if missing").need());
         settings.addAll(LineFormat.settings());
         settings.add(
-                Setting.list("csv.columns", "fields of the value to write").onlyIf("format=csv"));
+                Setting.list(
+                                "csv.columns",
+                                "fields of the value to write, in this order; required for csv")
+                        .onlyIf("format=csv"));
         settings.add(
                 Setting.integer("roll.bytes", "size at which a new file is started")
                         .between(1, Long.MAX_VALUE)
                         .orElse("134217728")
                         .in("Files"));
         settings.add(
-                Setting.integer("roll.ms", "age at which a new file is started; 0: never")
+                Setting.integer(
+                                "roll.ms",
+                                "age after which the next record starts a new file; 0: never")
                         .between(0, Long.MAX_VALUE)
                         .orElse("0")
                         .in("Files"));

@@ -42,11 +42,16 @@ final class FileSource implements SourceConnector {
         settings.add(
                 Setting.text(
                                 "path",
-                                "file to read, or a pattern such as logs/*.log; * and"
-                                        + " ? are allowed in the file name only")
+                                "file to read, or a pattern such as logs/*.log; * and ? are allowed"
+                                    + " in the file name only. New files are found within a second."
+                                    + " Each stays open, so move old ones away before the limit of"
+                                    + " open files is reached")
                         .need());
         settings.add(
-                Setting.text("topic", "topic of the records; ${file} is the name of the file")
+                Setting.text(
+                                "topic",
+                                "topic of the records; ${file} is the name of the file without its"
+                                        + " extension")
                         .need());
         settings.addAll(LineFormat.settings());
         settings.add(
@@ -66,11 +71,18 @@ final class FileSource implements SourceConnector {
         settings.add(
                 Setting.flag(
                                 "complete",
-                                "whether files are complete when they appear, so that"
-                                        + " the last line needs no line break")
+                                "whether files are complete when they appear, so that the last line"
+                                        + " needs no line break. Otherwise that line waits, with a"
+                                        + " warning in the log after 10 s")
                         .orElse("false"));
         settings.add(
-                Setting.text("charset", "UTF-8, UTF-16, ISO-8859-1, windows-1252 or another")
+                Setting.text(
+                                "charset",
+                                "UTF-8, UTF-16, ISO-8859-1, windows-1252 (Excel on Western systems)"
+                                    + " or another. A line with invalid bytes is rejected. A byte"
+                                    + " order mark takes precedence, but a UTF-8 mark with a UTF-16"
+                                    + " setting, or a UTF-16 mark with any other, stops the"
+                                    + " connector")
                         .orElse("UTF-8"));
         settings.add(
                 Setting.integer(

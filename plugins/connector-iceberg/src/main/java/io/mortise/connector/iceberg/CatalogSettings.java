@@ -31,17 +31,26 @@ final class CatalogSettings {
                             Setting.text(
                                             ADDRESS,
                                             "The URL of a REST catalog, or"
-                                                    + " jdbc:postgresql://HOST/DATABASE.")
+                                                + " jdbc:postgresql://HOST/DATABASE with the"
+                                                + " optional parameters sslmode, sslrootcert and"
+                                                + " currentSchema.")
                                     .need(),
                             Setting.text(
                                     WAREHOUSE,
                                     "REST: the warehouse's name. JDBC: s3://BUCKET/PREFIX for new"
-                                            + " tables."),
-                            Setting.text(NAME, "JDBC: the catalog's name, if not 'default'."),
+                                            + " tables, by default the bucket's root."),
+                            Setting.text(
+                                    NAME,
+                                    "JDBC: the catalog's name, if not 'default'. Readers must use"
+                                            + " the same."),
                             Setting.text(USER, "JDBC: the user."),
                             Setting.text(PASSWORD, "JDBC: the password.").hidden(),
                             Setting.text(TOKEN, "REST: a bearer token.").hidden(),
-                            Setting.text(CREDENTIAL, "REST: CLIENT_ID:SECRET for OAuth 2.")
+                            Setting.text(
+                                            CREDENTIAL,
+                                            "REST: CLIENT_ID:SECRET for OAuth 2. When its token"
+                                                + " expires, the connector reports one retry and"
+                                                + " logs in again.")
                                     .hidden(),
                             Setting.text(
                                     TOKEN_URI, "REST: the token endpoint, if not the catalog's."),

@@ -51,7 +51,10 @@ final class IcebergSink implements SinkConnector {
                                 .between(0, 86_400_000)
                                 .orElse("60000")
                                 .in(GROUP),
-                        Setting.integer(COMMIT_BYTES, "The uncompressed size that causes a commit.")
+                        Setting.integer(
+                                        COMMIT_BYTES,
+                                        "The uncompressed size that causes a commit. Rows wait on"
+                                                + " the heap.")
                                 .between(1, 256 << 20)
                                 .orElse("16777216")
                                 .in(GROUP)));

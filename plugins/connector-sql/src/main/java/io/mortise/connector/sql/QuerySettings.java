@@ -76,7 +76,7 @@ final class QuerySettings {
                     Setting.integer(
                                     ADVANCE,
                                     "The time between the starts of two windows. By default their"
-                                            + " length.")
+                                            + " length; a smaller value gives hopping windows.")
                             .between(1, MAX_MILLIS)
                             .in("window"),
                     Setting.text(
@@ -111,7 +111,9 @@ final class QuerySettings {
                     Setting.text(
                                     TIME,
                                     "An SQL expression for a record's time, in epoch milliseconds"
-                                            + " or ISO 8601. By default its timestamp.")
+                                        + " or ISO 8601 with an offset. By default its timestamp. A"
+                                        + " number that looks like epoch seconds is rejected;"
+                                        + " multiply it by 1000.")
                             .in("window"),
                     Setting.integer(
                                     FUTURE,

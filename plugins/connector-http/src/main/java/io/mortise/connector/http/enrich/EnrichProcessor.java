@@ -62,16 +62,18 @@ public final class EnrichProcessor implements ProcessorConnector {
                                 Setting.text(
                                                 "response.path",
                                                 "part of the response to keep, like"
-                                                        + " data.0.embedding")
+                                                        + " data.0.embedding; by default all of it")
                                         .in(RESULT),
                                 Setting.text(
                                                 "response.field",
-                                                "field for the result; without it, the result"
-                                                        + " replaces the value")
+                                                "top-level field for the result; without it, the"
+                                                    + " result replaces the value, and the header"
+                                                    + " content-type is removed")
                                         .in(RESULT),
                                 Setting.integer(
                                                 "response.max.bytes",
-                                                "a longer response rejects its record")
+                                                "a longer response rejects its record. Multiplied"
+                                                        + " by requests.max, at most 64 MiB")
                                         .between(1, 16 << 20)
                                         .orElse("1048576")
                                         .in(RESULT)))

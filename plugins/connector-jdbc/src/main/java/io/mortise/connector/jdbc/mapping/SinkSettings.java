@@ -58,19 +58,27 @@ public record SinkSettings(
                                         "table.name.format",
                                         "target table, optionally with a schema; ${topic} is the"
                                             + " topic name, and ${table} is its part after the last"
-                                            + " dot")
+                                            + " dot. The part of the result before its first dot is"
+                                            + " the schema, or the database in MySQL, so write"
+                                            + " ${table} or SCHEMA.${topic} for topics with dots."
+                                            + " Without a schema, the search path applies")
                                 .orElse("${topic}")
                                 .in(TABLES),
                         Setting.flag(
                                         "auto.create",
-                                        "create a missing table, with columns for the fields"
-                                                + " of the first record")
+                                        "create a missing table, with columns for the fields of the"
+                                            + " first record. Deletions before that record have no"
+                                            + " effect")
                                 .orElse("false")
                                 .in(TABLES),
                         Setting.flag(
                                         "auto.evolve",
-                                        "add columns for new fields, and widen a bigint column when"
-                                            + " a fraction arrives; nothing is dropped or narrowed")
+                                        "add columns for new fields, widen an int to a bigint for a"
+                                            + " larger integer, and a bigint to a double or decimal"
+                                            + " for a fraction, if all stored values remain exact."
+                                            + " A column with a default is not widened, nor is a"
+                                            + " bigint that is NOT NULL or a key. Nothing is"
+                                            + " dropped or narrowed")
                                 .orElse("false")
                                 .in(TABLES),
                         Setting.text(
@@ -87,7 +95,11 @@ public record SinkSettings(
                                 .oneOf("record_key", "record_value")
                                 .orElse("record_key")
                                 .in(ROWS),
-                        Setting.list("pk.fields", "columns of the primary key").in(ROWS),
+                        Setting.list(
+                                        "pk.fields",
+                                        "columns of the primary key; upsert needs a unique index on"
+                                                + " exactly these")
+                                .in(ROWS),
                         KeyConflicts.SETTING.in(ROWS),
                         Setting.flag(
                                         "delete.enabled",
@@ -111,15 +123,19 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.flag(
                                         "round.values",
-                                        "round or cut a value that its column cannot keep exactly,"
-                                            + " such as a decimal with more digits; otherwise the"
-                                            + " record is rejected")
+                                        "accept values that their column changes, instead of"
+                                            + " rejecting them: round integers, decimals and times,"
+                                            + " drop the fields that an interval lacks, pad MySQL's"
+                                            + " binary, drop trailing spaces in char, MySQL's text"
+                                            + " types and arrays, and keep the last value of a"
+                                            + " repeated name")
                                 .orElse("false")
                                 .in(ROWS),
                         Setting.text(
                                         "db.timezone",
                                         "time zone of columns that have none, such as MySQL's"
-                                                + " DATETIME")
+                                            + " DATETIME, and of values without one for a column"
+                                            + " that has one")
                                 .orElse("UTC")
                                 .in(ROWS)));
         return settings;

@@ -75,16 +75,22 @@ public record SourceSettings(
                         Setting.text(
                                         NUMBER,
                                         "column whose number is greater in each new row; by default"
-                                                + " the primary key")
+                                            + " the primary key, if that is one integer column. If"
+                                            + " rows share a number, those after the end of a batch"
+                                            + " are missed")
                                 .in(WHAT),
                         Setting.text(TIME, "column with the time of the last change").in(WHAT),
                         Setting.text(
                                         ZONE,
-                                        "time zone of the timestamp column if it has none;"
-                                                + " by default the server's")
+                                        "time zone of the timestamp column if it has none; by"
+                                            + " default the server's (log_timezone in PostgreSQL)")
                                 .onlyIf("mode=timestamp|timestamp+incrementing")
                                 .in(WHAT),
-                        Setting.list(INCLUDE, "tables to read; by default all tables").in(WHAT),
+                        Setting.list(
+                                        INCLUDE,
+                                        "tables to read; by default all tables that are visible"
+                                                + " without a schema, including new ones")
+                                .in(WHAT),
                         Setting.list(EXCLUDE, "tables not to read").in(WHAT),
                         Setting.text(QUERY, "SELECT statement that is read instead of tables")
                                 .in(WHAT),

@@ -53,7 +53,7 @@ public final class SinkSettings {
                 Setting.text(
                                 COLLECTION,
                                 "The collection to write to; ${topic} stands for the record's"
-                                        + " topic.")
+                                        + " topic. It is created if it is missing.")
                         .orElse("${topic}")
                         .in("Documents"),
                 Setting.text(
@@ -66,8 +66,9 @@ public final class SinkSettings {
                         .in("Documents"),
                 Setting.list(
                                 ID_FIELDS,
-                                "The field or fields that form the _id; a.b is the nested"
-                                        + " field b of a.")
+                                "The field or fields that form the _id; a.b is the nested field b"
+                                        + " of a. In an _id of several fields it is named a_b, so"
+                                        + " a.b,a_b is refused.")
                         .onlyIf(ID_STRATEGY + "=" + BY_FIELDS)
                         .in("Documents"),
                 KeyConflicts.SETTING.in("Documents"),
@@ -79,13 +80,17 @@ public final class SinkSettings {
                         .oneOf(REPLACE, UPDATE, INSERT)
                         .orElse(REPLACE)
                         .in("Documents"),
-                Setting.flag(DELETES, "A record without a value deletes the document of its key.")
+                Setting.flag(
+                                DELETES,
+                                "A record without a value deletes the document of its key. Needs"
+                                        + " document.id.strategy=key.")
                         .orElse("false")
                         .in("Documents"),
                 Setting.list(
                                 DATE_FIELDS,
-                                "Fields to store as dates, given as ISO 8601 text, or"
-                                        + " milliseconds since 1970.")
+                                "Fields to store as dates, given as ISO 8601 text, or milliseconds"
+                                    + " since 1970. Text without a zone is UTC. Dates are truncated"
+                                    + " to milliseconds.")
                         .in("Documents"),
                 Setting.flag(
                                 SOURCE_TYPES,

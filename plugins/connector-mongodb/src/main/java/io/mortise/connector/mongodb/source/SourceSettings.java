@@ -49,25 +49,29 @@ final class SourceSettings {
                                 STARTUP,
                                 "Where a new connector starts: with the changes from now on"
                                         + " (latest), or with a copy of the existing documents"
-                                        + " (copy_existing).")
+                                        + " (copy_existing). Changes during the copy are delivered"
+                                        + " after it, even if it contains them.")
                         .oneOf("latest", COPY)
                         .orElse("latest")
                         .in(WHAT),
                 Setting.text(
                                 PIPELINE,
                                 "Aggregation stages to apply to change events, as a JSON array:"
-                                        + " [{\"$match\": {\"operationType\": \"insert\"}}].")
+                                    + " [{\"$match\": {\"operationType\": \"insert\"}}]. They must"
+                                    + " not change the event's _id.")
                         .in(WHAT),
                 Setting.text(
                                 TOPIC,
-                                "The topic for records; ${database} and ${collection} are"
-                                        + " those of the document.")
+                                "The topic for records; ${database} and ${collection} are those of"
+                                    + " the document. Characters that are invalid in a topic name"
+                                    + " become _.")
                         .orElse("${database}.${collection}")
                         .in(RECORDS),
                 Setting.flag(
                                 DOCUMENT_ONLY,
-                                "Records contain only the document instead of the change"
-                                        + " event; a deletion is a record without a value.")
+                                "Records contain only the document instead of the change event; a"
+                                        + " deletion is a record without a value. The default of"
+                                        + " change.stream.full.document is then updateLookup.")
                         .orElse("false")
                         .in(RECORDS),
                 Setting.text(
@@ -88,7 +92,9 @@ final class SourceSettings {
                 Setting.text(
                                 FORMAT,
                                 "How types that JSON does not have are written: as relaxed or as"
-                                        + " canonical extended JSON, or as plain text.")
+                                    + " canonical extended JSON, or as plain text (simplified),"
+                                    + " which loses the types of dates, ids, decimals and binary"
+                                    + " values, and keeps only the seconds of timestamps.")
                         .oneOf("relaxed", "extended", "simplified")
                         .orElse("relaxed")
                         .in(RECORDS));

@@ -147,9 +147,11 @@ public interface Queue {
 
     /**
      * Like {@link #consumeReadable}, for a consumer that receives only the messages that a selector
-     * selects.
+     * selects. It gets them in the queue's order, and holds up no messages that it does not select.
+     * Its priority is guaranteed only among consumers with the same selector.
      *
-     * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid
+     * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid, or with
+     *     {@code UNSUPPORTED} for a {@link TopicQueue} or a queue that is ordered by key
      */
     default QueueConsumer consumeSelected(
             ConsumerSpec spec,
@@ -162,7 +164,8 @@ public interface Queue {
 
     /**
      * Offers a listener the ready messages in delivery order, and then those that arrive later,
-     * without removing them.
+     * without removing them. No message is offered again once the listener has accepted it. Delayed
+     * and unsettled messages are offered when they become ready.
      *
      * @param loop as in {@link ConsumerSpec}
      * @param readable as for {@link #consumeReadable}

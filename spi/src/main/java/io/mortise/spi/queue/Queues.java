@@ -40,6 +40,8 @@ public interface Queues {
 
     /**
      * Like {@link #declare(QueueSpec, Collection, Executor)}, with filters that may have selectors.
+     * The stage fails with {@code INVALID_REQUEST} if one of them is invalid. The filters of an
+     * existing queue are not changed.
      */
     default CompletionStage<Declared> declareSelecting(
             QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {

@@ -18,6 +18,10 @@ package io.mortise.spi.queue;
  * numbers if both are numeric. If a header is missing or cannot be parsed as the required type, the
  * condition is neither true nor false, and the message is not selected.
  *
+ * <p>In queues, a message with {@link SelectorValues} follows the type rules of JMS instead. For
+ * other messages, {@code JMSCorrelationID}, {@code JMSPriority} and {@code JMSTimestamp} default to
+ * the header {@code correlation-id}, to the priority or 4, and to the record's timestamp.
+ *
  * @param text the expression. It is parsed only when it is used, and a queue refuses a filter with
  *     an invalid selector
  */

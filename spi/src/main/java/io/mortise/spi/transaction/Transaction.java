@@ -85,8 +85,11 @@ public interface Transaction {
      * in the topic and partition of its address. A refusal is thrown, or fails the commit. Delayed
      * messages are refused with {@code UNSUPPORTED}.
      *
+     * <p>Messages keep their order within a partition. Each counts towards {@link #MAX_BYTES} with
+     * its address, payload and headers, plus 31 bytes and 2 for each header.
+     *
      * @param publisher an open publisher of the calling thread, as the broker returned it
-     * @param message its payload is taken
+     * @param message its payload is taken, even if the message is refused
      */
     default void publish(Publisher publisher, Message message) {
         message.payload().release();

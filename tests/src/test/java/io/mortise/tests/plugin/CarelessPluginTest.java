@@ -67,6 +67,9 @@ class CarelessPluginTest {
                         partition.onAdvance(Partition.Visibility.COMMITTED, loop, it -> { });
                         partition.hold(0, RetentionHold.Policy.PIN, (it, from, to) -> null);
                         queue.consume(new ConsumerSpec(loop, 1, 0, true), idle(QueueListener.class));
+                        queue.consumeSelected(new ConsumerSpec(loop, 1, 0, true), idle(QueueListener.class),
+                                it -> true, new Selector("n = 1"));
+                        queue.browse(loop, idle(QueueListener.class), it -> true, null);
                         broker.sessions().open(
                                 new Sessions.SessionRequest(user, "", "id", loop, true, 0, 1, null),
                                 idle(Receiver.class), (opened, refusal) -> session.complete(opened));

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.OpenSecurity;
+import io.mortise.kernel.delivery.loop.BrokerMessages;
+import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
@@ -14,12 +16,19 @@ import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.state.LogScan;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.transaction.PluginTransactions;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Broker.ProducerIdBlock;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueConsumer;
@@ -27,6 +36,14 @@ import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
+import io.mortise.spi.security.Security.AuthenticationCallback;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
@@ -35,6 +52,7 @@ import io.mortise.spi.transaction.Transaction;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -49,6 +67,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.LongStream;
 
 /**
@@ -67,6 +87,8 @@ final class PluginTransactionTest {
     private long lastProducerId;
     private QueueRegistry queues;
     private PluginTransactions transactions;
+    private Publisher publisher;
+    private @Nullable Refusal storageFull;
 
     PluginTransactionTest() {
         storage.addTopic("in", 1);
@@ -87,8 +109,17 @@ final class PluginTransactionTest {
         var metrics = new TestMetrics();
         var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
         var services =
-                new DeliveryServices(
-                        storage.topics(), new OpenSecurity(), clock, scheduler, postings);
+                new DeliveryServices(storage.topics(), new Rules(), clock, scheduler, postings)
+                        .withStorageQuota(_ -> storageFull);
+        publisher =
+                new BrokerMessages(
+                                new LoopContexts(
+                                        services,
+                                        new NoRetained(),
+                                        (_, _, _, then) -> then.accept(0)),
+                                storage.topics(),
+                                () -> true)
+                        .publisher(Principal.ANONYMOUS, "", scheduler::execute, () -> {});
         var positions = new Positions(services, new StateCounters(metrics));
         queues = new QueueRegistry(services, metrics);
         transactions =
@@ -326,5 +357,184 @@ final class PluginTransactionTest {
         run(300);
         assertThat(worker.tags).containsKey(0L);
         assertThat(read("a")).isEmpty();
+    }
+
+    private static Message message(String address, long number, int bytes, Header... headers) {
+        return new Message(
+                Address.of(address),
+                Unpooled.wrappedBuffer(new byte[bytes]).setLong(0, number),
+                List.of(headers),
+                (byte) 1,
+                false,
+                -1);
+    }
+
+    private List<Long> drain(Worker worker) {
+        worker.consumer.prefetch(ConsumerSpec.UNLIMITED);
+        return await(worker.consumer.caughtUp().thenApply(_ -> List.copyOf(worker.tags.keySet())));
+    }
+
+    @Test
+    void publishedMessagesAreInTheQueueRightAfterTheirCommitAndInOrder() {
+        var worker = new Worker(false);
+        worker.consumer.prefetch(ConsumerSpec.UNLIMITED);
+        await(queue().addFilter(new AddressFilter("created/#"), scheduler::execute));
+        for (int first = 0; first < 500; first += 100) {
+            Transaction transaction = transactions.begin();
+            for (int i = first; i < first + 100; i++) {
+                transaction.publish(publisher, message("created/k", i, 1024));
+            }
+            List<Long> received =
+                    await(
+                            transaction
+                                    .commit()
+                                    .thenCompose(_ -> worker.consumer.caughtUp())
+                                    .thenApply(_ -> List.copyOf(worker.tags.keySet())));
+            assertThat(received).isEqualTo(LongStream.range(0, first + 100).boxed().toList());
+        }
+    }
+
+    @Test
+    void theLargestTransactionIsCommittedAndAcknowledgedInOne() {
+        int count = Transaction.MAX_BYTES / 1_035;
+        Transaction sending = transactions.begin();
+        for (int i = 0; i < count; i++) {
+            sending.publish(publisher, message("in/k", i, 1_000));
+        }
+        assertRefused(sending, message("in/k", -1, 1_000), Reason.TOO_LARGE);
+        await(sending.commit());
+        var worker = new Worker(false);
+        assertThat(drain(worker)).isEqualTo(LongStream.range(0, count).boxed().toList());
+
+        acknowledgeAll(worker);
+        await(crash());
+        assertThat(drain(new Worker(false))).isEmpty();
+    }
+
+    private void acknowledgeAll(Worker worker) {
+        Transaction transaction = transactions.begin();
+        worker.tags.values().forEach(tag -> transaction.acknowledge(worker.consumer, tag));
+        await(transaction.commit());
+    }
+
+    @Test
+    void commitsEmptyTransactionsAndThoseOnATransientQueue() {
+        await(transactions.begin().commit());
+        await(queue().delete(false, false, scheduler::execute));
+        var spec = new QueueSpec(TenantId.DEFAULT, "q", false, QueueOptions.DEFAULT, Map.of());
+        await(queues.declare(spec, List.of(new AddressFilter("in/#")), scheduler::execute));
+        enqueue(0, 2);
+        var worker = new Worker(false);
+        assertThat(drain(worker)).containsExactly(0L, 1L);
+        await(worker.passOn(0).commit());
+        acknowledgeAll(worker);
+        worker.consumer.close();
+        assertThat(drain(new Worker(false))).isEmpty();
+    }
+
+    private void assertRefused(Transaction transaction, Message message, Reason reason) {
+        assertThatThrownBy(() -> transaction.publish(publisher, message))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        it -> assertThat(it.refusal().reason()).isEqualTo(reason));
+        assertThat(message.payload().refCnt()).isZero();
+    }
+
+    @Test
+    void publishingChecksRulesQuotasAndDelays() {
+        var due =
+                new Header(HeaderNames.DUE, Unpooled.copyLong(clock.wallMillis() + 5_000).array());
+        Transaction transaction = transactions.begin();
+        assertRefused(transaction, message("in/secret", 0, 8), Reason.NOT_AUTHORIZED);
+        assertRefused(transaction, message("__mortise_queues", 0, 8), Reason.NOT_AUTHORIZED);
+        assertRefused(transaction, message("$SYS/k", 0, 8), Reason.INVALID_REQUEST);
+        assertRefused(transaction, message("$delayed/5/in", 0, 8), Reason.UNSUPPORTED);
+        assertRefused(transaction, message("in/k", 0, 8, due), Reason.UNSUPPORTED);
+        storageFull = new Refusal(Reason.QUOTA_EXCEEDED, "full");
+        assertRefused(transaction, message("in/k", 0, 8), Reason.QUOTA_EXCEEDED);
+        publisher.skipStorageCheck();
+        transaction.publishAuthorized(publisher, message("in/k", 1, 8, due));
+        transaction.publishAuthorized(publisher, message("in/secret", 2, 8));
+        await(transaction.commit());
+        var worker = new Worker(false);
+        assertThat(drain(worker)).containsExactly(2L);
+        clock.jumpWallMillis(6_000); // The short disk rounds do not advance the wall clock.
+        run(1_100);
+        assertThat(drain(worker)).containsExactly(2L, 1L);
+    }
+
+    /** One message is too large for its topic, and the other is refused once its topic exists. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateRefusalRollsEverythingBack(boolean tooLarge) {
+        await(
+                storage.topics()
+                        .create(
+                                new TopicSpec(
+                                        TenantId.DEFAULT,
+                                        "small",
+                                        1,
+                                        Map.of("max.message.bytes", "2000"),
+                                        false)));
+        enqueue(0, 1);
+        var worker = new Worker(false);
+        drain(worker);
+        Transaction transaction = worker.passOn(0);
+        var due = new Header(HeaderNames.DUE, Unpooled.copyLong(Long.MAX_VALUE).array());
+        transaction.publish(
+                publisher,
+                tooLarge ? message("small/k", 1, 3_000) : message("created/k", 1, 8, due));
+        assertThatThrownBy(() -> await(transaction.commit()))
+                .hasCauseInstanceOf(RefusedException.class);
+        run(300);
+        assertThat(worker.tags).containsKey(0L);
+        assertThat(read("a")).isEmpty();
+    }
+
+    /** Allows everything but the addresses that end in "secret". */
+    private static final class Rules implements Security {
+        @Override
+        public void authenticate(
+                Credentials credentials, Executor executor, AuthenticationCallback callback) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean allowed(
+                Principal principal,
+                String host,
+                Operation operation,
+                ResourceType type,
+                String name) {
+            return !name.endsWith("secret");
+        }
+
+        @Override
+        public long version() {
+            return 0;
+        }
+
+        @Override
+        public Registration onRevoked(RevocationListener listener) {
+            return () -> {};
+        }
+    }
+
+    private static final class NoRetained implements RetainedSink {
+        @Override
+        public Lock placing() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Copy placed(
+                Message message,
+                Topic topic,
+                int partition,
+                int epoch,
+                long offset,
+                long timestampMillis) {
+            throw new UnsupportedOperationException();
+        }
     }
 }

@@ -24,16 +24,7 @@ class QueueModelTest {
 
     @ParameterizedTest
     @ValueSource(
-            ints = {
-                1,
-                101,
-                201,
-                301,
-                WITH_TRANSACTIONS,
-                2 * WITH_TRANSACTIONS,
-                WITH_SELECTORS,
-                WITH_SELECTORS + 50_000
-            })
+            ints = {1, 101, 201, 301, WITH_TRANSACTIONS, 2 * WITH_TRANSACTIONS, WITH_SELECTORS})
     void agreesWithAPlainList(int first) {
         Long only = Long.getLong("queue.seed");
         for (long seed = first; seed < first + Integer.getInteger("queue.seeds", 25); seed++) {

@@ -109,6 +109,9 @@ public final class QueueState {
         spec = new QueueSpec(was.tenant(), was.name(), was.durable(), options, was.attributes());
         limits().change(options);
         dispatcher().consumers().change(was.options(), options);
+        if (was.options().messageTtlMillis() != options.messageTtlMillis()) {
+            dispatcher().scans().timeToLiveChanged();
+        }
         if (deadLetterDispatcher != null) {
             deadLetterDispatcher
                     .consumers()

@@ -104,6 +104,11 @@ public final class Scans {
         browsers.forEach(it -> it.scan().suspend());
     }
 
+    /** Has the browsers look again at the messages that they passed as expired. */
+    void timeToLiveChanged() {
+        browsers.forEach(it -> it.scan().clear());
+    }
+
     /** Called when a message has left the active messages. */
     public void forget(MessageSource source, long offset) {
         for (int i = 0; i < browsers.size(); i++) {

@@ -13,6 +13,7 @@ import io.mortise.kernel.queue.core.AttachedConsumer;
 import io.mortise.kernel.queue.core.Attachment;
 import io.mortise.kernel.queue.core.ConsumerEndpoint;
 import io.mortise.kernel.queue.core.QueueState;
+import io.mortise.kernel.queue.core.Scans;
 import io.mortise.kernel.queue.executor.QueueStateWriter;
 import io.mortise.kernel.queue.reader.QueueReader;
 import io.mortise.kernel.queue.store.StoredQueue;
@@ -227,7 +228,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                             + "' is ordered by key or reads a whole topic, so its consumers cannot"
                             + " have selectors");
         }
-        return attachReadable(consumer, listener, readable, it -> it.attach(compiled));
+        return attachReadable(
+                consumer, listener, readable, it -> Scans.of(state()).attach(compiled, it));
     }
 
     private QueueConsumer attachReadable(

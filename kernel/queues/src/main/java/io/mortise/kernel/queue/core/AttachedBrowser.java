@@ -55,7 +55,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
      */
     public AttachedBrowser(
             QueueState queue, ConsumerEndpoint end, Predicate<StoredMessage> selects) {
-        super(queue);
+        super(queue.executor(), queue.writer());
         this.queue = queue;
         this.end = end;
         this.selects = selects;
@@ -65,7 +65,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
 
     /** Registers this browser with the queue's dispatcher. */
     public void attach() {
-        queue.dispatcher().scans().add(this);
+        Scans.of(queue).add(this);
         queue.dispatcher().scheduleDispatchIfWaiting();
     }
 
@@ -100,7 +100,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
             }
             openBatch().addReserved(reserved);
         }
-        openBatch().add(record.copy(), line.source(), record.offset());
+        line.source().addTo(openBatch(), record.copy(), record.offset());
         lastTag++;
         inBatch.add(lastTag, line.source(), record.offset());
         markShown(line.source(), record.offset());
@@ -207,7 +207,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
         memory.release();
         scan.clear();
         shown.clear();
-        queue.dispatcher().scans().remove(this);
+        Scans.of(queue).remove(this);
     }
 
     @Override

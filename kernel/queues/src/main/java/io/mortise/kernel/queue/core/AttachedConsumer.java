@@ -6,7 +6,6 @@ package io.mortise.kernel.queue.core;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.offset.Timed;
-import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.kernel.timer.TimerService;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.Refusal;
@@ -68,7 +67,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     private boolean awaitsStart;
 
     /** Null unless the consumer has a selector. */
-    private @Nullable Selection selection;
+    private @Nullable SelectorGroup selection;
 
     /**
      * True if a message that only others may read has stopped the dispatch since the last request
@@ -98,7 +97,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
             ConsumerEndpoint end,
             Predicate<RecordView> accepts,
             @Nullable Affinity affinity) {
-        super(queue);
+        super(queue.executor(), queue.writer());
         this.affinity = affinity;
         this.queue = queue;
         this.forDead = forDead;
@@ -132,8 +131,8 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     }
 
     /** Registers this consumer for the messages that a selector selects. */
-    public void attach(CompiledSelector selector) {
-        selection = dispatcher().scans().join(selector, this);
+    void attach(SelectorGroup group) {
+        selection = group;
         dispatcher().consumers().attach(this);
         dispatcher().scheduleDispatchIfWaiting();
     }
@@ -146,7 +145,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         awaitsStart = true;
     }
 
-    @Nullable Selection selection() {
+    @Nullable SelectorGroup selection() {
         return selection;
     }
 
@@ -414,7 +413,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         }
         dispatcher().consumers().closed(this);
         if (selection != null) {
-            dispatcher().scans().leave(selection, this);
+            selection.leave(this);
         }
     }
 
@@ -477,7 +476,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
             deliveryBatch.addReserved(reserved);
         }
         RecordCopy copy = record.copy();
-        deliveryBatch.add(copy, source, offset);
+        source.addTo(deliveryBatch, copy, offset);
         if (source.returns(offset) != 0) {
             queue.counters().redelivered.add(1);
         }
@@ -527,5 +526,20 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         dropUnderWay();
         changeWithin(-1);
         end.execute(() -> end.end(reason));
+    }
+
+    /** The consumers that share a selector, as one of them sees the group. */
+    interface SelectorGroup {
+        boolean selects(MessageSource source, RecordView record);
+
+        /** Returns true if every ready message has been examined. */
+        boolean isExhausted();
+
+        /**
+         * Examines the messages again that were passed because no member was allowed to read them.
+         */
+        void retryUnreadable();
+
+        void leave(AttachedConsumer member);
     }
 }

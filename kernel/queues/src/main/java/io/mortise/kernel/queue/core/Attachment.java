@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.queue.core;
 
+import io.mortise.kernel.queue.executor.QueueExecutor;
+import io.mortise.kernel.queue.executor.QueueStateWriter;
 import io.mortise.spi.Refusal;
 
 /**
@@ -9,25 +11,26 @@ import io.mortise.spi.Refusal;
  * the queue's executor ({@code QueueExecutor}) unless a method states otherwise.
  */
 public abstract class Attachment {
-    private final QueueState queue;
+    private final QueueExecutor executor;
+    private final QueueStateWriter writer;
 
-    Attachment(QueueState queue) {
-        this.queue = queue;
+    Attachment(QueueExecutor executor, QueueStateWriter writer) {
+        this.executor = executor;
+        this.writer = writer;
     }
 
     /** Schedules the processing of the endpoint's pending commands. Thread-safe. */
     final void wanted() {
-        queue.executor().execute(this::drain);
+        executor.execute(this::drain);
     }
 
     /** Runs {@code then} once all earlier settlements are durable. Thread-safe. */
     final void settled(Runnable then) {
-        queue.executor()
-                .execute(
-                        () -> {
-                            drain();
-                            queue.writer().whenDurable(_ -> then.run());
-                        });
+        executor.execute(
+                () -> {
+                    drain();
+                    writer.whenDurable(_ -> then.run());
+                });
     }
 
     /**
@@ -35,16 +38,11 @@ public abstract class Attachment {
      * Thread-safe.
      */
     final void catchUp(Runnable then) {
-        queue.executor()
-                .execute(
-                        () -> {
-                            drain();
-                            if (queue.ended()) {
-                                then.run();
-                            } else {
-                                beginCatchUp(then);
-                            }
-                        });
+        executor.execute(
+                () -> {
+                    drain();
+                    beginCatchUp(then);
+                });
     }
 
     /** Processes the endpoint's pending commands. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.queue.core;
 
+import io.mortise.kernel.queue.executor.QueueExecutor;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,13 +25,27 @@ final class CatchUpRequests {
     /** The wait for anything else, such as reads that keep failing. */
     private static final long MAX_WAIT_MILLIS = 30_000;
 
-    private final QueueState queue;
-    private final Dispatcher dispatcher;
+    /** The dispatcher whose runs check the requests. */
+    interface Host {
+        void scheduleDispatch();
+
+        /** Runs a task when the queue has read all records that have offsets now. */
+        void afterAppended(Runnable then);
+
+        /** Returns true if a partition that may hold messages is not open. */
+        boolean lacksPartition();
+
+        /** Returns true if another consumer may still decline a message that was sent to it. */
+        boolean hasInTransitExcept(Attachment asking);
+    }
+
+    private final QueueExecutor executor;
+    private final Host dispatcher;
     private final List<Request> requests = new ArrayList<>(1);
     private boolean checkScheduled;
 
-    CatchUpRequests(QueueState queue, Dispatcher dispatcher) {
-        this.queue = queue;
+    CatchUpRequests(QueueExecutor executor, Host dispatcher) {
+        this.executor = executor;
         this.dispatcher = dispatcher;
     }
 
@@ -46,12 +62,11 @@ final class CatchUpRequests {
             return;
         }
         dispatcher.scheduleDispatch();
-        queue.owner()
-                .afterAppended(
-                        () -> {
-                            request.logsRead = true;
-                            dispatcher.scheduleDispatch();
-                        });
+        dispatcher.afterAppended(
+                () -> {
+                    request.logsRead = true;
+                    dispatcher.scheduleDispatch();
+                });
     }
 
     /** Completes the requests that need not wait any longer. */
@@ -59,13 +74,12 @@ final class CatchUpRequests {
         requests.removeIf(Request::tryComplete);
         if (!requests.isEmpty() && !checkScheduled) {
             checkScheduled = true;
-            queue.executor()
-                    .later(
-                            () -> {
-                                checkScheduled = false;
-                                dispatcher.scheduleDispatch();
-                            },
-                            TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+            executor.later(
+                    () -> {
+                        checkScheduled = false;
+                        dispatcher.scheduleDispatch();
+                    },
+                    TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
         }
     }
 
@@ -75,7 +89,7 @@ final class CatchUpRequests {
     }
 
     private long nowMillis() {
-        return queue.executor().durations().nowMillis();
+        return executor.durations().nowMillis();
     }
 
     private final class Request {
@@ -107,15 +121,14 @@ final class CatchUpRequests {
             }
             boolean exhausted = logsRead && attachment.isExhausted();
             boolean late = now - startMillis >= MAX_UNAVAILABLE_MILLIS;
-            if ((exhausted || late) && dispatcher.unavailablePartition() != null) {
+            if ((exhausted || late) && dispatcher.lacksPartition()) {
                 return late;
             }
             if (!exhausted) {
                 return false;
             }
             transitDeadlineMillis = Math.min(transitDeadlineMillis, now + MAX_TRANSIT_MILLIS);
-            return now >= transitDeadlineMillis
-                    || !dispatcher.consumers().haveInTransitExcept(attachment);
+            return now >= transitDeadlineMillis || !dispatcher.hasInTransitExcept(attachment);
         }
     }
 }

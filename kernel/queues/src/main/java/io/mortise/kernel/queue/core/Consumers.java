@@ -270,7 +270,7 @@ public final class Consumers {
      */
     private static boolean selects(
             AttachedConsumer consumer, MessageSource source, RecordView record) {
-        Selection selection = consumer.selection();
+        AttachedConsumer.SelectorGroup selection = consumer.selection();
         return selection == null
                 || (!source.dispatcher().hasSkipped() && selection.selects(source, record));
     }
@@ -354,7 +354,7 @@ public final class Consumers {
     /** Gives an empty result to the single-message requests whose selectors find no message. */
     void answerExhaustedSelections() {
         for (AttachedConsumer each : all) {
-            Selection selection = each.selection();
+            AttachedConsumer.SelectorGroup selection = each.selection();
             if (selection != null && each.awaitsAnswer() && selection.isExhausted()) {
                 each.answer(null);
             }

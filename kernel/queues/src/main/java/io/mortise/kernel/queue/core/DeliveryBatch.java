@@ -57,17 +57,21 @@ final class DeliveryBatch {
         this.nowMillis = nowMillis;
     }
 
-    /** Adds the copy of the message at an offset of {@code source}, with its delivery history. */
-    void add(RecordCopy message, MessageSource source, long offset) {
-        DeathReason death = source.death(offset);
+    /** Adds the copy of a message, with its delivery history. */
+    void add(
+            RecordCopy message,
+            PartitionKey partition,
+            int returnCount,
+            boolean wasGivenBack,
+            @Nullable DeathReason death) {
         int at = messages.size();
         if (at == returns.length) {
             returns = Arrays.copyOf(returns, 2 * at);
             partitions = Arrays.copyOf(partitions, 2 * at);
         }
-        returns[at] = source.returns(offset);
-        partitions[at] = source.key();
-        if (source.wasGivenBack(offset)) {
+        returns[at] = returnCount;
+        partitions[at] = partition;
+        if (wasGivenBack) {
             givenBack = givenBack == null ? new BitSet() : givenBack;
             givenBack.set(at);
         }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Dispatches a queue's ready messages to its consumers. Active messages and dead letters have
  * separate dispatchers. Confined to the queue's executor ({@code QueueExecutor}).
  */
-public final class Dispatcher {
+public final class Dispatcher implements CatchUpRequests.Host {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
     private static final long PAUSE_NANOS = 1_000_000;
     private static final int NOT_MERGING = -1;
@@ -46,7 +46,7 @@ public final class Dispatcher {
     /** Null until a message is skipped. */
     private @Nullable SkippedMessages skipped;
 
-    private final Scans scans;
+    private Scanner scans = Scanner.NONE;
 
     /** Null until the first request. */
     private @Nullable CatchUpRequests catchUps;
@@ -68,11 +68,14 @@ public final class Dispatcher {
                         this::scheduleDispatch,
                         _ -> {});
         this.addToMerge = merge::add;
-        this.scans = new Scans(queue);
     }
 
-    public Scans scans() {
+    public Scanner scans() {
         return scans;
+    }
+
+    void setScans(Scanner scans) {
+        this.scans = scans;
     }
 
     /** Returns true if a consumer or browser may want a message that has just become ready. */
@@ -82,10 +85,29 @@ public final class Dispatcher {
 
     /** See {@link CatchUpRequests#add}. */
     void catchUp(Attachment attachment, Runnable then) {
+        if (queue.ended()) {
+            then.run();
+            return;
+        }
         if (catchUps == null) {
-            catchUps = new CatchUpRequests(queue, this);
+            catchUps = new CatchUpRequests(queue.executor(), this);
         }
         catchUps.add(attachment, then);
+    }
+
+    @Override
+    public void afterAppended(Runnable then) {
+        queue.owner().afterAppended(then);
+    }
+
+    @Override
+    public boolean lacksPartition() {
+        return unavailablePartition() != null;
+    }
+
+    @Override
+    public boolean hasInTransitExcept(Attachment asking) {
+        return consumers.haveInTransitExcept(asking);
     }
 
     private boolean hasCatchUps() {
@@ -154,6 +176,7 @@ public final class Dispatcher {
     }
 
     /** Schedules a dispatch run unless one is already scheduled. */
+    @Override
     public void scheduleDispatch() {
         if (!scheduled && !queue.ended()) {
             scheduled = true;
@@ -241,7 +264,7 @@ public final class Dispatcher {
     }
 
     /** Names a partition of this node that may hold messages and is not open, or returns null. */
-    @Nullable String unavailablePartition() {
+    private @Nullable String unavailablePartition() {
         List<PartitionKey> keys = new ArrayList<>();
         waiting.all().forEach(source -> keys.add(source.key()));
         queue.executor()
@@ -454,5 +477,45 @@ public final class Dispatcher {
         }
         waiting.clear();
         mergeFrom(NOT_MERGING);
+    }
+
+    /**
+     * Reads behind the queue's first message, for selectors and browsers. The defaults do nothing.
+     */
+    public interface Scanner {
+        /** The scanner of a queue that has had neither. */
+        Scanner NONE = new Scanner() {};
+
+        /** Returns true if a browser or a consumer with a selector is attached. */
+        default boolean isActive() {
+            return false;
+        }
+
+        default boolean hasBrowsers() {
+            return false;
+        }
+
+        /** Runs each scan once, and returns true if another run should follow immediately. */
+        default boolean run(List<ReadyQueue> lines) {
+            return false;
+        }
+
+        /**
+         * Called when a partition has a new first message, which reads in progress must not
+         * overtake.
+         */
+        default void firstMessageChanged() {}
+
+        /** Has the browsers look again at the messages that they passed as expired. */
+        default void timeToLiveChanged() {}
+
+        /** Called when a message has left the active messages. */
+        default void forget(MessageSource source, long offset) {}
+
+        /** Called when an active message was copied to another offset. */
+        default void moved(MessageSource from, long offset, MessageSource to, long there) {}
+
+        /** Stops all scans and closes the browsers, because the queue has ended. */
+        default void end(Refusal reason) {}
     }
 }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue.core;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.queue.DeathReason;
 
@@ -120,4 +121,9 @@ public abstract class MessageSource extends PendingSource {
 
     /** Returns the reason why a message was dead-lettered, or null if it is active. */
     public abstract @Nullable DeathReason death(long offset);
+
+    /** Adds the copy of a message to a batch, with its delivery history. */
+    final void addTo(DeliveryBatch batch, RecordCopy copy, long offset) {
+        batch.add(copy, key(), returns(offset), wasGivenBack(offset), death(offset));
+    }
 }

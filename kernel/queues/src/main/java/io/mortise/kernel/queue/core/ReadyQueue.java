@@ -27,12 +27,25 @@ import java.util.List;
  */
 public final class ReadyQueue extends BacklogMerge.Input
         implements PickingReader.Picker, Timed, SkippedMessages.Line {
+    /** A position in the ready messages, which must learn of their changes. */
+    interface Cursor {
+        void added(long offset);
+
+        void removed(long offset);
+
+        /**
+         * Called when the messages from {@code from} (inclusive) to {@code to} (exclusive) were
+         * removed.
+         */
+        void removed(long from, long to);
+    }
+
     private final MessageSource source;
     private final int priority;
     private final Offsets waiting;
 
     /** The positions of selectors and browsers in these messages. */
-    private List<ScanCursor> cursors = List.of();
+    private List<Cursor> cursors = List.of();
 
     private @Nullable PickingReader picking;
     private boolean hands;
@@ -73,12 +86,12 @@ public final class ReadyQueue extends BacklogMerge.Input
         return priority;
     }
 
-    void addCursor(ScanCursor cursor) {
+    void addCursor(Cursor cursor) {
         cursors = cursors.isEmpty() ? new ArrayList<>(2) : cursors;
         cursors.add(cursor);
     }
 
-    void removeCursor(ScanCursor cursor) {
+    void removeCursor(Cursor cursor) {
         cursors.remove(cursor);
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that are not selected, and stops at a selected one until that is the scan's next. Confined to the
  * queue's executor ({@link QueueExecutor}).
  */
-final class ScanCursor extends BacklogMerge.Input implements PickingReader.Picker {
+final class ScanCursor extends BacklogMerge.Input
+        implements PickingReader.Picker, ReadyQueue.Cursor {
     private final Scan.Receiver receiver;
     private final BacklogMerge merge;
     private final ReadyQueue line;
@@ -46,7 +47,8 @@ final class ScanCursor extends BacklogMerge.Input implements PickingReader.Picke
     }
 
     /** Has the cursor examine a message that is ready, whether or not it has done so before. */
-    void added(long offset) {
+    @Override
+    public void added(long offset) {
         if (offset < position && behind.add(offset) && stragglers != null) {
             stragglers.added(offset);
         }
@@ -56,11 +58,13 @@ final class ScanCursor extends BacklogMerge.Input implements PickingReader.Picke
         }
     }
 
-    void removed(long offset) {
+    @Override
+    public void removed(long offset) {
         behind.remove(offset);
     }
 
-    void removed(long from, long to) {
+    @Override
+    public void removed(long from, long to) {
         behind.remove(from, to);
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The selectors and browsers of one queue. Confined to the queue's executor ({@code
  * QueueExecutor}).
  */
-public final class Scans {
+public final class Scans implements Dispatcher.Scanner {
     /** The number of selectors without consumers whose positions are kept. */
     private static final int MAX_UNUSED = 16;
 
@@ -29,21 +29,32 @@ public final class Scans {
 
     private final List<AttachedBrowser> browsers = new ArrayList<>(0);
 
-    Scans(QueueState queue) {
+    private Scans(QueueState queue) {
         this.queue = queue;
     }
 
-    /** Returns true if a browser or a consumer with a selector is attached. */
-    boolean isActive() {
+    /** Returns the scans of a queue, which are created on first use. */
+    public static Scans of(QueueState queue) {
+        if (queue.dispatcher().scans() instanceof Scans known) {
+            return known;
+        }
+        var created = new Scans(queue);
+        queue.dispatcher().setScans(created);
+        return created;
+    }
+
+    @Override
+    public boolean isActive() {
         return !selections.isEmpty() || hasBrowsers();
     }
 
+    @Override
     public boolean hasBrowsers() {
         return !browsers.isEmpty();
     }
 
-    /** Adds a consumer to the selection of its selector, which is created if necessary. */
-    Selection join(CompiledSelector selector, AttachedConsumer consumer) {
+    /** Attaches a consumer to the selection of its selector, which is created if necessary. */
+    public void attach(CompiledSelector selector, AttachedConsumer consumer) {
         Selection selection =
                 Stream.concat(selections.stream(), unused.stream())
                         .filter(it -> it.text().equals(selector.selector().text()))
@@ -54,15 +65,14 @@ public final class Scans {
             selections.add(selection);
         }
         selection.add(consumer);
-        return selection;
+        consumer.attach(selection);
     }
 
-    void leave(Selection selection, AttachedConsumer consumer) {
-        if (selection.remove(consumer)) {
-            selection.scan().suspend();
-            selections.remove(selection);
-            unused.add(selection);
-        }
+    /** Keeps the positions of a selection whose last member has left. */
+    void retire(Selection selection) {
+        selection.scan().suspend();
+        selections.remove(selection);
+        unused.add(selection);
         if (unused.size() > MAX_UNUSED) {
             unused.removeFirst().scan().clear();
         }
@@ -76,8 +86,8 @@ public final class Scans {
         browsers.remove(browser);
     }
 
-    /** Runs each scan once, and returns true if another run should follow immediately. */
-    boolean run(List<ReadyQueue> lines) {
+    @Override
+    public boolean run(List<ReadyQueue> lines) {
         Dispatcher dispatcher = queue.dispatcher();
         if (queue.limits().overflows()
                 || (dispatcher.hasSeveralSources() && dispatcher.isSearching())) {
@@ -96,33 +106,31 @@ public final class Scans {
         return more || ready != queue.limits().ready();
     }
 
-    /**
-     * Called when a partition has a new first message, which reads in progress must not overtake.
-     */
-    void firstMessageChanged() {
+    @Override
+    public void firstMessageChanged() {
         selections.forEach(it -> it.scan().suspend());
         browsers.forEach(it -> it.scan().suspend());
     }
 
-    /** Has the browsers look again at the messages that they passed as expired. */
-    void timeToLiveChanged() {
+    @Override
+    public void timeToLiveChanged() {
         browsers.forEach(it -> it.scan().clear());
     }
 
-    /** Called when a message has left the active messages. */
+    @Override
     public void forget(MessageSource source, long offset) {
         for (int i = 0; i < browsers.size(); i++) {
             browsers.get(i).forget(source, offset);
         }
     }
 
-    /** Called when an active message was copied to another offset. */
+    @Override
     public void moved(MessageSource from, long offset, MessageSource to, long there) {
         browsers.forEach(it -> it.moved(from, offset, to, there));
     }
 
-    /** Stops all scans and closes the browsers, because the queue has ended. */
-    void end(Refusal reason) {
+    @Override
+    public void end(Refusal reason) {
         Stream.concat(selections.stream(), unused.stream()).forEach(it -> it.scan().clear());
         selections.clear();
         unused.clear();

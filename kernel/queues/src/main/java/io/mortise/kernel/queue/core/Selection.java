@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The consumers of a queue that have the same selector. They share one {@link Scan}, and get its
  * messages by priority and then in turn. Confined to the queue's executor ({@code QueueExecutor}).
  */
-final class Selection implements Scan.Receiver {
+final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
     private static final long RULES_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueState queue;
@@ -59,17 +59,20 @@ final class Selection implements Scan.Receiver {
         retryUnreadable();
     }
 
-    /** Removes a member, and returns true if it was the last one. */
-    boolean remove(AttachedConsumer member) {
-        return members.remove(member) && members.isEmpty();
+    @Override
+    public void leave(AttachedConsumer member) {
+        if (members.remove(member) && members.isEmpty()) {
+            Scans.of(queue).retire(this);
+        }
     }
 
-    boolean isExhausted() {
+    @Override
+    public boolean isExhausted() {
         return scan.isExhausted();
     }
 
-    /** Restarts the scan if it has passed messages that a member may be able to read now. */
-    void retryUnreadable() {
+    @Override
+    public void retryUnreadable() {
         if (passedUnreadable) {
             passedUnreadable = false;
             scan.clear();

@@ -32,6 +32,7 @@
         <module>plugins/protocol-kafka</module>
         <module>plugins/protocol-amqp/model</module>
         <module>plugins/protocol-amqp/wire</module>
+        <module>plugins/protocol-amqp/wire10</module>
         <module>plugins/protocol-amqp/management</module>
         <module>plugins/protocol-amqp</module>
         <module>plugins/protocol-rocketmq</module>
@@ -161,6 +162,9 @@
         <pulsar.version>4.0.0</pulsar.version>
         <aws-sdk.version>2.54.2</aws-sdk.version>
         <hivemq-client.version>1.3.0</hivemq-client.version>
+        <protonj2.version>1.5.0</protonj2.version>
+        <qpid-jms.version>2.10.0</qpid-jms.version>
+        <spring-jms.version>7.0.11</spring-jms.version>
         <spring-rabbit.version>4.1.3</spring-rabbit.version>
         <openapi-diff.version>2.1.7</openapi-diff.version>
         <swagger-parser.version>2.1.36</swagger-parser.version>
@@ -405,6 +409,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-amqp-wire</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-amqp-wire10</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -1152,6 +1161,21 @@
                 <groupId>org.springframework.amqp</groupId>
                 <artifactId>spring-rabbit</artifactId>
                 <version>${spring-rabbit.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.qpid</groupId>
+                <artifactId>protonj2</artifactId>
+                <version>${protonj2.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.qpid</groupId>
+                <artifactId>qpid-jms-client</artifactId>
+                <version>${qpid-jms.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.springframework</groupId>
+                <artifactId>spring-jms</artifactId>
+                <version>${spring-jms.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.openapitools.openapidiff</groupId>

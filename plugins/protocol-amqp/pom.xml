@@ -14,14 +14,18 @@
     </parent>
 
     <artifactId>mortise-protocol-amqp</artifactId>
-    <name>Mortise protocol: AMQP 0-9-1</name>
-    <description>AMQP 0-9-1 for RabbitMQ's clients and tools.</description>
+    <name>Mortise protocol: AMQP</name>
+    <description>AMQP 0-9-1 and 1.0 for RabbitMQ's clients and tools, and for JMS.</description>
 
     <properties>
         <mortise.architecture.libraries>io.netty io.mortise.connections</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-amqp-wire10</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-amqp-management</artifactId>

@@ -6,10 +6,11 @@ import io.mortise.spi.protocol.Detector;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Recognises the protocol headers of AMQP 0-9 and 0-9-1. The AMQP 1.0 header is left to another
- * plugin.
+ * Recognises the protocol headers of AMQP.
+ *
+ * @param amqp10 false to leave the header of AMQP 1.0 to another plugin
  */
-final class AmqpDetector implements Detector {
+record AmqpDetector(boolean amqp10) implements Detector {
     private static final byte[] NAME = {'A', 'M', 'Q', 'P'};
     private static final int MAJOR = 6;
 
@@ -25,8 +26,13 @@ final class AmqpDetector implements Detector {
         if (readable <= MAJOR) {
             return Detection.NEED_MORE;
         }
+        return amqp10 || !isAmqp10(bytes) ? Detection.MATCH : Detection.NO_MATCH;
+    }
+
+    /** Returns true if a header asks for AMQP 1.0. */
+    static boolean isAmqp10(ByteBuf header) {
+        int start = header.readerIndex();
         // 0-9-1 is written 0 0 9 1, 0-9 is 1 1 0 9, and 1.0 is 0 1 0 0 or 3 1 0 0.
-        boolean one = bytes.getByte(start + 5) == 1 && bytes.getByte(start + 4) != 1;
-        return one ? Detection.NO_MATCH : Detection.MATCH;
+        return header.getByte(start + 5) == 1 && header.getByte(start + 4) != 1;
     }
 }

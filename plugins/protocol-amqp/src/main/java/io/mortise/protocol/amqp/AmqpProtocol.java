@@ -16,10 +16,14 @@ public final class AmqpProtocol implements ProtocolProvider {
     @Override
     public Protocol start(ProtocolContext context) throws InterruptedException {
         AmqpSettings settings = AmqpSettings.from(context.config());
-        AmqpServer server = new AmqpServer(context, settings);
+        boolean amqp10 = context.config().flag("amqp10");
+        AmqpServer server = new AmqpServer(context, settings, amqp10);
         ListenerSpec spec =
                 new ListenerSpec(
-                        LISTENER, PORT, new AmqpDetector(), settings.handshakeTimeoutSeconds());
+                        LISTENER,
+                        PORT,
+                        new AmqpDetector(amqp10),
+                        settings.handshakeTimeoutSeconds());
         server.listening(context.listen(spec, server::accept));
         return server;
     }

@@ -25,6 +25,8 @@ import io.mortise.protocol.amqp.session.Counters;
 import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Usage;
 import io.mortise.protocol.amqp.traffic.Traffic;
+import io.mortise.protocol.amqp.v10.ContainerRegistry;
+import io.mortise.protocol.amqp.v10.LoopServices;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
@@ -54,6 +56,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -83,6 +86,9 @@ final class AmqpServer
     private final Registration revocations;
     private final DiskAlarm alarm;
     private final ServedLoops<LoopHandlers> loops = new ServedLoops<>(this::handlers);
+    private final boolean amqp10;
+    private final Map<LoopHandlers, LoopServices> amqp10Loops = new ConcurrentHashMap<>();
+    private final ContainerRegistry containers = new ContainerRegistry();
     private final ManagementServer management;
     private final MetricsServer metrics;
     private volatile @Nullable Registration listener;
@@ -90,7 +96,9 @@ final class AmqpServer
     /**
      * Creates the server and opens the management listener. If that fails, no client is accepted.
      */
-    AmqpServer(ProtocolContext context, AmqpSettings settings) throws InterruptedException {
+    AmqpServer(ProtocolContext context, AmqpSettings settings, boolean amqp10)
+            throws InterruptedException {
+        this.amqp10 = amqp10;
         this.context = context;
         this.settings = settings;
         this.counters = Counters.in(context.metrics());
@@ -135,7 +143,27 @@ final class AmqpServer
     /** Sets up an accepted connection. Called on its event loop. */
     void accept(Connection connection) {
         LoopHandlers handlers = loops.accept(connection);
-        connection.channel().pipeline().addLast(new AmqpChannelHandler(handlers, connection));
+        connection
+                .channel()
+                .pipeline()
+                .addLast(
+                        new VersionSwitch(
+                                header ->
+                                        amqp10 && AmqpDetector.isAmqp10(header)
+                                                ? amqp10Loops
+                                                        .computeIfAbsent(
+                                                                handlers, this::amqp10Services)
+                                                        .newHandler(connection)
+                                                : new AmqpChannelHandler(handlers, connection)));
+    }
+
+    private LoopServices amqp10Services(LoopHandlers handlers) {
+        return new LoopServices(
+                handlers,
+                context,
+                hosts,
+                containers,
+                ManagementContext.nodeName(context.broker().self().id()));
     }
 
     @Override
@@ -280,7 +308,7 @@ final class AmqpServer
                         ReplyCode.CONNECTION_FORCED,
                         "broker forced connection closure: the broker is shutting down");
         loops.drain(
-                it -> it.loop().forEach(connection -> connection.close(why, null)),
+                it -> it.loop().forEach(connection -> connection.close(why)),
                 context.clock(),
                 timeoutNanos);
     }

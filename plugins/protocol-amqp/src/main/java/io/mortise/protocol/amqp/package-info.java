@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The entry point of the AMQP 0-9-1 plugin. */
+/** The entry point of the AMQP plugin. */
 @NullMarked
 package io.mortise.protocol.amqp;
 

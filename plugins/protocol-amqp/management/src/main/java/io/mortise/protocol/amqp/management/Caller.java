@@ -3,7 +3,7 @@
 package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.host.VirtualHosts;
-import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -84,7 +84,7 @@ record Caller(
      * Returns a filter for the open connections that the caller may see and close. Without a rule
      * for the monitoring tag, these are only the caller's own.
      */
-    Predicate<ClientConnection> connections() {
+    Predicate<AmqpConnection> connections() {
         TenantId own = principal.tenant();
         if (hasRuleFor(Tag.MONITORING)) {
             return it -> !isConfined() || it.principal().tenant().equals(own);

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
-import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.protocol.amqp.session.ConnectionLoop;
 
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ public record Clients(Supplier<Collection<ConnectionLoop>> loops) {
      * Runs a callback for every open connection and blocks for the results. The callback may close
      * it.
      */
-    public <T> List<T> gather(BiConsumer<ClientConnection, List<T>> what) {
+    public <T> List<T> gather(BiConsumer<AmqpConnection, List<T>> what) {
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         for (ConnectionLoop loop : loops.get()) {
             CompletableFuture<List<T>> part = new CompletableFuture<>();

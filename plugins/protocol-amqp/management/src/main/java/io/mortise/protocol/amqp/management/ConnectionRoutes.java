@@ -5,8 +5,8 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.protocol.amqp.session.ClientChannel;
-import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
 
 import org.jspecify.annotations.Nullable;
@@ -51,11 +51,11 @@ final class ConnectionRoutes {
 
     /** Collects rows, on each event loop, for the connections that the request selects. */
     private List<Map<String, @Nullable Object>> gather(
-            Call call, BiConsumer<ClientConnection, List<Map<String, @Nullable Object>>> what) {
+            Call call, BiConsumer<AmqpConnection, List<Map<String, @Nullable Object>>> what) {
         if (call.has("vhost")) {
             call.seenHost(inside.hosts());
         }
-        Predicate<ClientConnection> asked = asked(call);
+        Predicate<AmqpConnection> asked = asked(call);
         List<Map<String, @Nullable Object>> all =
                 clients.gather(
                         (connection, rows) -> {
@@ -68,8 +68,8 @@ final class ConnectionRoutes {
     }
 
     /** Returns the request's connection filter. */
-    private static Predicate<ClientConnection> asked(Call call) {
-        Predicate<ClientConnection> visible = call.caller().connections();
+    private static Predicate<AmqpConnection> asked(Call call) {
+        Predicate<AmqpConnection> visible = call.caller().connections();
         String user = call.variables().get("user");
         String host = call.variables().get("vhost");
         String name = call.variables().get("name");
@@ -97,7 +97,7 @@ final class ConnectionRoutes {
         return Listing.columns(call.query(), rows.getFirst());
     }
 
-    private Map<String, @Nullable Object> row(ClientConnection it) {
+    private Map<String, @Nullable Object> row(AmqpConnection it) {
         Map<String, Long> bytes = new LinkedHashMap<>();
         bytes.put("recv_oct", it.receivedBytes());
         bytes.put("send_oct", it.outbox().sentBytes());
@@ -109,7 +109,7 @@ final class ConnectionRoutes {
         return rates.add(it, row, bytes);
     }
 
-    private Map<String, @Nullable Object> about(ClientConnection it) {
+    private Map<String, @Nullable Object> about(AmqpConnection it) {
         return ManagementJson.object(
                 "name", it.name(),
                 "user", it.userName(),
@@ -120,7 +120,7 @@ final class ConnectionRoutes {
                 "recv_cnt", it.reads(),
                 "send_cnt", it.outbox().writes(),
                 "type", "network",
-                "protocol", "AMQP 0-9-1",
+                "protocol", it.protocol(),
                 "auth_mechanism", it.mechanism(),
                 "client_properties", Tables.json(it.properties()),
                 "connected_at", it.connectedAtMillis(),
@@ -128,7 +128,7 @@ final class ConnectionRoutes {
                 "channel_max", it.maxChannels(),
                 "frame_max", it.maxFrameBytes(),
                 "timeout", it.heartbeatSeconds(),
-                "ssl", it.encrypted(),
+                "ssl", it.isEncrypted(),
                 "host", it.local().getHostString(),
                 "port", it.local().getPort(),
                 "peer_host", it.remote().getHostString(),
@@ -145,7 +145,7 @@ final class ConnectionRoutes {
                         call,
                         (it, rows) -> {
                             rows.add(ManagementJson.object("name", it.name()));
-                            it.close(why, null);
+                            it.close(why);
                         });
         if (closed.isEmpty() && call.has("name")) {
             throw ApiException.notFound();
@@ -165,21 +165,21 @@ final class ConnectionRoutes {
         return one(call, all);
     }
 
-    private void addChannels(ClientConnection it, List<Map<String, @Nullable Object>> rows) {
+    private void addChannels(AmqpConnection it, List<Map<String, @Nullable Object>> rows) {
         it.channels().forEach(channel -> rows.add(row(channel)));
     }
 
-    static String name(ClientChannel channel) {
-        return channel.connection().name() + " (" + channel.number() + ")";
+    static String name(AmqpConnection connection, int channel) {
+        return connection.name() + " (" + channel + ")";
     }
 
     private Map<String, @Nullable Object> row(ClientChannel channel) {
-        ClientConnection connection = channel.connection();
+        AmqpConnection connection = channel.connection();
         Transaction transaction = channel.transaction();
         Map<String, Long> stats = MessageStats.incoming(channel.flow()::of);
         stats.putAll(MessageStats.outgoing(channel.flow()::of));
         return ManagementJson.object(
-                "name", name(channel),
+                "name", name(connection, channel.number()),
                 "number", channel.number(),
                 "user", connection.userName(),
                 "user_who_performed_action", connection.userName(),

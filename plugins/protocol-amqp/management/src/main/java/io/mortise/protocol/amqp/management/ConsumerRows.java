@@ -3,9 +3,8 @@
 package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.host.DeclaredQueue;
-import io.mortise.protocol.amqp.session.ChannelConsumer;
-import io.mortise.protocol.amqp.session.ClientChannel;
-import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection;
+import io.mortise.protocol.amqp.session.ConsumerState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,20 +24,19 @@ final class ConsumerRows {
     }
 
     /** Adds the consumers of a connection. Called on its event loop. */
-    void add(ClientConnection connection, List<Map<String, @Nullable Object>> rows) {
-        for (ClientChannel channel : connection.channels()) {
-            channel.consumers().forEach(it -> rows.add(row(channel, it)));
-        }
+    void add(AmqpConnection connection, List<Map<String, @Nullable Object>> rows) {
+        connection.consumers().stream()
+                .filter(ConsumerState::isSubscribed)
+                .forEach(it -> rows.add(row(connection, it)));
     }
 
-    private Map<String, @Nullable Object> row(ClientChannel channel, ChannelConsumer consumer) {
-        ClientConnection connection = channel.connection();
+    private Map<String, @Nullable Object> row(AmqpConnection connection, ConsumerState consumer) {
         DeclaredQueue queue =
                 inside.hosts().of(connection.principal().tenant()).queue(consumer.queue());
-        boolean active = consumer.consumer().active();
+        boolean active = consumer.active();
         return ManagementJson.object(
                 "consumer_tag", consumer.tag(),
-                "ack_required", consumer.settles(),
+                "ack_required", consumer.terms().settles(),
                 "active", active,
                 "activity_status", activityStatus(queue, active),
                 "exclusive", consumer.terms().exclusive(),
@@ -51,9 +49,9 @@ final class ConsumerRows {
                 "channel_details",
                         ManagementJson.object(
                                 "connection_name", connection.name(),
-                                "name", ConnectionRoutes.name(channel),
+                                "name", ConnectionRoutes.name(connection, consumer.channel()),
                                 "node", inside.nodeName(),
-                                "number", channel.number(),
+                                "number", consumer.channel(),
                                 "peer_host", connection.remote().getHostString(),
                                 "peer_port", connection.remote().getPort(),
                                 "user", connection.userName()));
@@ -68,7 +66,7 @@ final class ConsumerRows {
                 : "up";
     }
 
-    private static long timeoutMillis(@Nullable DeclaredQueue queue, ChannelConsumer consumer) {
+    private static long timeoutMillis(@Nullable DeclaredQueue queue, ConsumerState consumer) {
         long own = consumer.terms().timeoutMillis();
         return own >= 0 || queue == null
                 ? own

@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.ExchangeType;
+import io.mortise.protocol.amqp.session.ConsumerState;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker.Endpoint;
@@ -153,9 +154,10 @@ final class NodeRoutes {
                                         return;
                                     }
                                     int consumers =
-                                            it.channels().stream()
-                                                    .mapToInt(each -> each.consumers().size())
-                                                    .sum();
+                                            (int)
+                                                    it.consumers().stream()
+                                                            .filter(ConsumerState::isSubscribed)
+                                                            .count();
                                     all.add(new int[] {1, it.channels().size(), consumers});
                                 });
         for (int[] count : counts) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.codec;
 
+import io.mortise.spi.record.Header;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The properties of a message, stored as received and decoded individually on demand. Consumers are
@@ -23,8 +25,29 @@ public final class BasicProperties {
     /** The property flags, followed by the values of the flagged properties. */
     private final byte[] bytes;
 
+    private final List<Header> logHeaders;
+
     private BasicProperties(byte[] bytes) {
+        this(bytes, List.of());
+    }
+
+    private BasicProperties(byte[] bytes, List<Header> logHeaders) {
         this.bytes = bytes;
+        this.logHeaders = logHeaders;
+    }
+
+    /**
+     * Returns the log headers with the parts of an AMQP 1.0 message that 0-9-1 cannot express. They
+     * accompany the properties to every copy of the message, but are neither encoded nor compared
+     * with them.
+     */
+    public List<Header> logHeaders() {
+        return logHeaders;
+    }
+
+    /** Returns these properties with the given {@link #logHeaders}. */
+    public BasicProperties withLogHeaders(List<Header> headers) {
+        return new BasicProperties(bytes, List.copyOf(headers));
     }
 
     /**
@@ -160,7 +183,10 @@ public final class BasicProperties {
     public static final class Builder {
         private final @Nullable Object[] values = new @Nullable Object[Property.count()];
 
+        private final List<Header> logHeaders;
+
         private Builder(BasicProperties base) {
+            logHeaders = base.logHeaders;
             for (int i = 0; i < values.length; i++) {
                 Property property = Property.at(i);
                 if (base.has(property)) {
@@ -202,7 +228,7 @@ public final class BasicProperties {
                 }
             }
             out.setShort(0, flags);
-            return new BasicProperties(Arrays.copyOf(out.array(), out.readableBytes()));
+            return new BasicProperties(Arrays.copyOf(out.array(), out.readableBytes()), logHeaders);
         }
 
         private Builder set(Property property, Property.Type type, @Nullable Object value) {

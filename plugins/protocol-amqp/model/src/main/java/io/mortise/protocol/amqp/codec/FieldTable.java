@@ -36,8 +36,8 @@ public final class FieldTable {
     }
 
     /**
-     * Creates a table from Java values: Boolean, Integer, Long, Double, BigDecimal, String, byte[],
-     * Instant, List, Map or FieldTable. Null is written as void.
+     * Creates a table from Java values: Boolean, Byte, Short, Integer, Long, Float, Double,
+     * BigDecimal, String, byte[], Instant, List, Map or FieldTable. Null is written as void.
      */
     public static FieldTable of(Map<String, ? extends @Nullable Object> values) {
         if (values.isEmpty()) {
@@ -306,6 +306,9 @@ public final class FieldTable {
         switch (value) {
             case null -> out.writeByte('V');
             case Boolean flag -> out.writeByte('t').writeBoolean(flag);
+            case Byte number -> out.writeByte('b').writeByte(number);
+            case Short number -> out.writeByte('s').writeShort(number);
+            case Float number -> out.writeByte('f').writeFloat(number);
             case Integer number -> out.writeByte('I').writeInt(number);
             case Long number -> out.writeByte('l').writeLong(number);
             case Double number -> out.writeByte('d').writeDouble(number);

@@ -63,7 +63,7 @@ final class BoundFilters {
         String topic = Addresses.topic(source);
         CompletionStage<Void> ready =
                 topic == null ? CompletableFuture.completedFuture(null) : topic(topic, executor);
-        return ready.thenCompose(_ -> queue.queue().addFilter(filter, executor));
+        return ready.thenCompose(_ -> queue.queue().addFilter(queue.filter(filter), executor));
     }
 
     private static boolean filters(Exchange source, Binding binding, DeclaredQueue queue) {
@@ -78,7 +78,7 @@ final class BoundFilters {
             if (source != null
                     && filters(source, binding, queue)
                     && !existing.contains(
-                            new QueueFilter(Addresses.filter(source, binding.routingKey())))) {
+                            queue.filter(Addresses.filter(source, binding.routingKey())))) {
                 add(binding, queue, executor);
             }
         }
@@ -103,7 +103,7 @@ final class BoundFilters {
                 return CompletableFuture.completedFuture(null);
             }
         }
-        return queue.queue().removeFilter(filter, executor);
+        return queue.queue().removeFilter(queue.filter(filter), executor);
     }
 
     private @Nullable Exchange source(Binding binding, Removed removed) {

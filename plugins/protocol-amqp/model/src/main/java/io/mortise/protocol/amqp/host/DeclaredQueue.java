@@ -3,11 +3,15 @@
 package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.traffic.Flow;
 import io.mortise.protocol.amqp.traffic.Traffic.QueueType;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.Selector;
 import io.mortise.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -30,6 +34,9 @@ import java.util.function.BiFunction;
 public final class DeclaredQueue {
     /** The argument that selects the queue type. */
     static final String TYPE = "x-queue-type";
+
+    /** The argument with the selector that all messages of a queue satisfy. */
+    public static final String SELECTOR = "x-mortise-selector";
 
     private static final String ARGUMENTS = "amqp.arguments";
     private static final String AUTO_DELETE = "amqp.auto-delete";
@@ -137,6 +144,22 @@ public final class DeclaredQueue {
      */
     static String brokersName(String name) {
         return name.startsWith("$") || name.startsWith("%") ? "%" + name : name;
+    }
+
+    /** Returns the filter with which a queue with these validated arguments reads addresses. */
+    static QueueFilter filter(FieldTable arguments, AddressFilter addresses) {
+        FieldValue selector = arguments.get(SELECTOR);
+        return new QueueFilter(
+                addresses,
+                selector == null ? null : new Selector(String.valueOf(selector.value())));
+    }
+
+    /**
+     * Returns the filter with which this queue reads addresses. It has the selector that the queue
+     * was created with.
+     */
+    QueueFilter filter(AddressFilter addresses) {
+        return filter(arguments, addresses);
     }
 
     static String clientsName(String name) {

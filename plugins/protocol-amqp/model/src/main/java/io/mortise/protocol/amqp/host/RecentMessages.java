@@ -7,11 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.TransientDefinitions;
+import io.mortise.spi.record.Header;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -19,6 +21,7 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,8 +70,8 @@ public final class RecentMessages {
     public record Remembered(
             String exchange, String routingKey, BasicProperties properties, byte[] body) {
         /**
-         * Encodes the body, exchange, routing key and properties, each after its length, with one
-         * character for each byte.
+         * Encodes the body, exchange, routing key, properties and the names and values of log
+         * headers, each after its length, with one character for each byte.
          */
         private String encode() {
             ByteBuf out = Unpooled.buffer(OVERHEAD_BYTES + body.length);
@@ -80,6 +83,10 @@ public final class RecentMessages {
                             properties.appendTo(new byte[0]))) {
                 out.writeInt(field.length).writeBytes(field);
             }
+            for (Header header : properties.logHeaders()) {
+                LongString.of(header.name()).write(out);
+                LongString.of(header.value()).write(out);
+            }
             return out.toString(ISO_8859_1);
         }
 
@@ -89,7 +96,11 @@ public final class RecentMessages {
             String exchange = in.readSlice(in.readInt()).toString(UTF_8);
             String routingKey = in.readSlice(in.readInt()).toString(UTF_8);
             BasicProperties properties = BasicProperties.read(in.readSlice(in.readInt()));
-            return new Remembered(exchange, routingKey, properties, body);
+            List<Header> headers = new ArrayList<>();
+            while (in.isReadable()) {
+                headers.add(new Header(LongString.read(in).text(), LongString.read(in).bytes()));
+            }
+            return new Remembered(exchange, routingKey, properties.withLogHeaders(headers), body);
         }
 
         private static int bodyLength(String text) {

@@ -328,9 +328,19 @@ public final class VirtualHost {
                             isStream ? List.of() : List.of(Addresses.filterOfQueue(wanted.name()));
                     QueueSettings settings = keeper.settings(wanted.name(), wanted.arguments());
                     QueueSpec spec = wanted.spec(tenant, settings);
-                    return ready.thenCompose(_ -> queues.declare(spec, bound, executor))
+                    return ready.thenCompose(_ -> create(spec, wanted.arguments(), bound, executor))
                             .thenCompose(it -> register(wanted, settings, it, executor));
                 });
+    }
+
+    private CompletionStage<Queues.Declared> create(
+            QueueSpec spec, FieldTable arguments, List<AddressFilter> bound, Executor executor) {
+        return arguments.get(DeclaredQueue.SELECTOR) == null
+                ? queues.declare(spec, bound, executor)
+                : queues.declareSelecting(
+                        spec,
+                        bound.stream().map(it -> DeclaredQueue.filter(arguments, it)).toList(),
+                        executor);
     }
 
     private CompletionStage<Declaration> register(

@@ -118,6 +118,11 @@ public final class Addresses {
         return address.toString();
     }
 
+    /** Returns the routing key that an address has in {@code amq.topic}. */
+    public static String sharedKey(String address) {
+        return sharedWords(address.split("/", -1));
+    }
+
     /** Returns the topic of an exchange's messages, or null for amq.topic, which has many. */
     public static @Nullable String topic(Exchange exchange) {
         List<String> levels = levels(exchange);

@@ -64,7 +64,7 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
             DeathReason reason,
             @Nullable String routingKey,
             long nowMillis) {
-        BasicProperties properties = BasicProperties.read(message.properties().duplicate());
+        BasicProperties properties = message.propertiesForCopy(stored);
         RoutingKeys keys =
                 RoutingKeys.read(
                         message.routingKey(),

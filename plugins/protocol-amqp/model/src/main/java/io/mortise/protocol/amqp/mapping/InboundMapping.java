@@ -59,12 +59,14 @@ public final class InboundMapping {
                         || properties.has(Property.CORRELATION_ID)
                         || properties.has(Property.HEADERS)
                         || properties.has(Property.EXPIRATION)
-                        || properties.has(Property.PRIORITY);
+                        || properties.has(Property.PRIORITY)
+                        || !properties.logHeaders().isEmpty();
         if (!more) {
             return List.of(own);
         }
         List<Header> headers = new ArrayList<>();
         headers.add(own);
+        headers.addAll(properties.logHeaders());
         long expiryMillis = Expiration.millis(properties);
         if (expiryMillis >= 0) {
             byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(expiryMillis).array();

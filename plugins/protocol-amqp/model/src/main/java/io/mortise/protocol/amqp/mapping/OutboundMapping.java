@@ -16,7 +16,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -120,5 +122,28 @@ public final class OutboundMapping {
             boolean binary = text.indexOf('\uFFFD') >= 0;
             headers.put(HeaderName.fromLog(header.name()), binary ? header.value() : text);
         }
+    }
+
+    /**
+     * Returns the properties of the loaded message, with the log headers that a copy of it must
+     * keep.
+     */
+    BasicProperties propertiesForCopy(StoredMessage message) {
+        BasicProperties read = BasicProperties.read(properties.duplicate());
+        if (message.reserved(HeaderNames.AMQP_SECTIONS.charAt(2)) == null) {
+            return read;
+        }
+        List<Header> kept = new ArrayList<>();
+        for (String name :
+                List.of(
+                        HeaderNames.AMQP_SECTIONS,
+                        HeaderNames.SELECTOR_VALUES,
+                        HeaderNames.UTF8_PAYLOAD)) {
+            ByteBuf value = message.reserved(name.charAt(2));
+            if (value != null) {
+                kept.add(new Header(name, ByteBufUtil.getBytes(value)));
+            }
+        }
+        return read.withLogHeaders(kept);
     }
 }

@@ -35,7 +35,7 @@ public record ReplayedLetter(
         }
         var message = new OutboundMapping();
         message.load(stored);
-        BasicProperties properties = BasicProperties.read(message.properties().duplicate());
+        BasicProperties properties = message.propertiesForCopy(stored);
         RoutingKeys now = RoutingKeys.read(message.routingKey(), properties.headers(), own);
         Deaths.Latest latest = now.died() ? Deaths.latest(properties.headers()) : null;
         if (latest == null) {

@@ -11,7 +11,7 @@ import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
-import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -25,7 +25,7 @@ import java.util.List;
  * Checks RabbitMQ's configure, write and read permissions against the broker's access rules, and
  * routing keys against topic permissions.
  */
-final class Access {
+public final class Access {
     private static final String IMPERSONATOR = VirtualHosts.TAG + "impersonator";
 
     private final Security security;
@@ -37,7 +37,7 @@ final class Access {
     }
 
     /** Checks that a user of another tenant may still enter the connection's virtual host. */
-    void entrance(ClientConnection client) {
+    public void entrance(AmqpConnection client) {
         long version = security.version();
         if (client.entranceVersion() == version) {
             return;
@@ -53,35 +53,34 @@ final class Access {
         client.entranceChecked(version);
     }
 
-    void configureQueue(ClientConnection client, String queue) {
+    public void configureQueue(AmqpConnection client, String queue) {
         check(client, Operation.CONFIGURE, ResourceType.QUEUE, queue);
     }
 
-    void writeQueue(ClientConnection client, String queue) {
+    void writeQueue(AmqpConnection client, String queue) {
         check(client, Operation.WRITE, ResourceType.QUEUE, queue);
     }
 
-    void readQueue(ClientConnection client, String queue) {
+    public void readQueue(AmqpConnection client, String queue) {
         check(client, Operation.READ, ResourceType.QUEUE, queue);
     }
 
-    void configureExchange(ClientConnection client, String exchange) {
+    void configureExchange(AmqpConnection client, String exchange) {
         check(client, Operation.CONFIGURE, ResourceType.EXCHANGE, exchange);
     }
 
-    void writeExchange(ClientConnection client, String exchange) {
+    public void writeExchange(AmqpConnection client, String exchange) {
         check(client, Operation.WRITE, ResourceType.EXCHANGE, exchange);
     }
 
-    void readExchange(ClientConnection client, String exchange) {
+    public void readExchange(AmqpConnection client, String exchange) {
         check(client, Operation.READ, ResourceType.EXCHANGE, exchange);
     }
 
     /**
      * Checks the routing keys of a publish to a topic exchange against the user's topic permission.
      */
-    void writeKeys(
-            ClientConnection client, VirtualHost host, Exchange exchange, List<String> keys) {
+    void writeKeys(AmqpConnection client, VirtualHost host, Exchange exchange, List<String> keys) {
         for (String key : keys) {
             check(client, host, Operation.WRITE, exchange, key);
         }
@@ -91,7 +90,7 @@ final class Access {
      * Checks a binding key against the user's topic permission and denials, if the source exchange
      * exists.
      */
-    void readKey(ClientConnection client, VirtualHost host, Binding binding) {
+    public void readKey(AmqpConnection client, VirtualHost host, Binding binding) {
         Exchange exchange = host.table().exchange(binding.source());
         if (exchange != null) {
             check(client, host, Operation.READ, exchange, binding.routingKey());
@@ -107,12 +106,12 @@ final class Access {
     }
 
     /** Checks that a new queue's dead letters cannot reveal a topic that the user is denied. */
-    void deadLetterTo(ClientConnection client, String exchange) {
+    void deadLetterTo(AmqpConnection client, String exchange) {
         refuseIf(denials(client).refusalOfDeadLetters(exchange));
     }
 
     /** Like {@link #deadLetterTo}, for the messages that a new binding adds to a queue. */
-    void feed(ClientConnection client, Binding binding, DeclaredQueue queue) {
+    void feed(AmqpConnection client, Binding binding, DeclaredQueue queue) {
         refuseIf(denials(client).refusalOfBinding(binding, queue));
     }
 
@@ -123,12 +122,12 @@ final class Access {
     }
 
     /** Returns a new test for the topics that the client is denied to read. */
-    TopicDenials denials(ClientConnection client) {
+    public TopicDenials denials(AmqpConnection client) {
         return hosts.denials(client.principal(), client.host());
     }
 
     private static void check(
-            ClientConnection client,
+            AmqpConnection client,
             VirtualHost host,
             Operation operation,
             Exchange exchange,
@@ -143,7 +142,7 @@ final class Access {
     }
 
     /** Returns true if the client has RabbitMQ's impersonator tag, which allows any user_id. */
-    boolean impersonates(ClientConnection client) {
+    boolean impersonates(AmqpConnection client) {
         return !client.login().anonymous()
                 && security.allowed(
                         client.login(),
@@ -154,12 +153,11 @@ final class Access {
     }
 
     /** Returns a number that changes whenever an authorization result may have changed. */
-    long version() {
+    public long version() {
         return security.version();
     }
 
-    private void check(
-            ClientConnection client, Operation operation, ResourceType type, String name) {
+    private void check(AmqpConnection client, Operation operation, ResourceType type, String name) {
         entrance(client);
         // Rules name the default exchange as RabbitMQ's permissions do.
         String known = type == ResourceType.EXCHANGE && name.isEmpty() ? "amq.default" : name;
@@ -170,7 +168,7 @@ final class Access {
     }
 
     private static AmqpException refused(
-            ClientConnection client, Operation operation, String kind, String name) {
+            AmqpConnection client, Operation operation, String kind, String name) {
         return new AmqpException(
                 ReplyCode.ACCESS_REFUSED,
                 Names.lower(operation)

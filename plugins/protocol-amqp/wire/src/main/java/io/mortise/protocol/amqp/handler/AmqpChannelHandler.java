@@ -12,10 +12,11 @@ import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.ChannelClose;
 import io.mortise.protocol.amqp.codec.method.ChannelCloseOk;
 import io.mortise.protocol.amqp.codec.method.Method;
+import io.mortise.protocol.amqp.session.AmqpConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection.State;
 import io.mortise.protocol.amqp.session.ClientActivity;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
-import io.mortise.protocol.amqp.session.ClientConnection.State;
 import io.mortise.protocol.amqp.session.Content;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
@@ -26,18 +27,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
 
 /**
  * The Netty handler of a client connection. It reads the protocol header, decodes frames, assembles
  * messages and passes methods to the request handlers.
  */
 public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
-        implements FrameReader.Sink, ClientConnection.Events, ConnectedClient {
-    private static final Logger LOG = LoggerFactory.getLogger(AmqpChannelHandler.class);
+        implements FrameReader.Sink, AmqpConnection.Events, ConnectedClient {
 
     private final LoopHandlers handlers;
     private final ClientConnection connection;
@@ -75,16 +71,12 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        connection.gate().readEnded();
-        connection.checkPressure();
+        connection.readEnded();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (context.channel().isWritable()) {
-            connection.unpause(ClientConnection.WRITING);
-            connection.channels().forEach(ClientChannel::resumeConsumers);
-        }
+        connection.writabilityChanged();
     }
 
     @Override
@@ -95,12 +87,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        connection.closing(cause.toString());
-        if (!(cause instanceof IOException)) {
-            handlers.loop().counters().failures().add(1);
-            LOG.error("Closing {} after an unexpected error", connection, cause);
-        }
-        context.close();
+        connection.abort(cause);
     }
 
     // The connection

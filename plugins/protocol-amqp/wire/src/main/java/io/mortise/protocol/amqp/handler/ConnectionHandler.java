@@ -17,26 +17,16 @@ import io.mortise.protocol.amqp.codec.method.ConnectionUpdateSecret;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
-import io.mortise.protocol.amqp.mapping.Refusals;
+import io.mortise.protocol.amqp.session.AmqpConnection.State;
 import io.mortise.protocol.amqp.session.AmqpSettings;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
-import io.mortise.protocol.amqp.session.ClientConnection.State;
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
-import io.mortise.spi.broker.Publisher;
-import io.mortise.spi.security.Principal;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /** Handles the methods of class connection: the handshake and the close (AMQP 0-9-1, 2.2.4). */
 final class ConnectionHandler {
@@ -47,24 +37,18 @@ final class ConnectionHandler {
      */
     static final int FIRST_FRAME_BYTES = 8192;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final byte[] HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
 
     /** The header of AMQP 0-9, which is treated like 0-9-1, as in RabbitMQ. */
     private static final byte[] OLDER_HEADER = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
 
-    /** How long connection.open waits for a broker that is starting. */
-    private static final int START_WAIT_MILLIS = 60_000;
-
-    private static final int START_POLL_MILLIS = 100;
-
-    private final Broker broker;
+    private final HostEntrance entrance;
     private final VirtualHosts hosts;
     private final AmqpSettings settings;
     private final LoginHandler login;
 
     ConnectionHandler(Broker broker, VirtualHosts hosts, AmqpSettings settings) {
-        this.broker = broker;
+        this.entrance = new HostEntrance(broker, hosts);
         this.hosts = hosts;
         this.settings = settings;
         this.login = new LoginHandler(broker.security(), settings);
@@ -129,7 +113,11 @@ final class ConnectionHandler {
         } else if (method instanceof ConnectionTuneOk tuneOk && state == State.TUNING) {
             onTuneOk(connection, tuneOk);
         } else if (method instanceof ConnectionOpen open && state == State.OPENING) {
-            onOpen(connection, open);
+            entrance.enter(
+                    connection,
+                    open.virtualHost(),
+                    () -> connection.frames().method(0, new ConnectionOpenOk("")),
+                    error -> Steps.fail(connection, open, error));
         } else if (method instanceof ConnectionUpdateSecret secret && state == State.OPEN) {
             login.onUpdateSecret(connection, secret);
         } else {
@@ -184,88 +172,6 @@ final class ConnectionHandler {
         return connection.isOpen() ? connection.maxFrameBytes() : FIRST_FRAME_BYTES;
     }
 
-    private void onOpen(ClientConnection connection, ConnectionOpen method) {
-        String name = method.virtualHost();
-        Principal principal =
-                hosts.enter(broker.security(), connection.principal(), connection.host(), name);
-        if (principal == null) {
-            throw new AmqpException(
-                    ReplyCode.NOT_ALLOWED,
-                    "access to vhost '"
-                            + name
-                            + "' refused for user '"
-                            + connection.userName()
-                            + "'");
-        }
-        connection.entered(principal);
-        connection.counted(connection.loop().usage().connect(connection.userName(), name));
-        try {
-            connection.limitedBy(broker.quotas().connect(principal.tenant()));
-        } catch (RefusedException e) {
-            throw new AmqpException(ReplyCode.NOT_ALLOWED, e.refusal().message());
-        }
-        open(connection, method, principal, 0);
-    }
-
-    /** Answers connection.open as soon as the broker has recovered its queues. */
-    private void open(
-            ClientConnection connection, ConnectionOpen method, Principal principal, int waited) {
-        Publisher publisher = publisher(connection, principal);
-        if (publisher != null) {
-            connection.opened(hosts.of(principal.tenant()).name(), publisher);
-            connection.frames().method(0, new ConnectionOpenOk(""));
-            LOG.debug("{} connected to vhost '{}'", connection, method.virtualHost());
-        } else if (waited >= START_WAIT_MILLIS) {
-            throw new AmqpException(
-                    ReplyCode.CONNECTION_FORCED, "the broker is not ready; connect again later");
-        } else {
-            connection.pause(ClientConnection.WORKING);
-            Runnable retry = () -> retry(connection, method, principal, waited + START_POLL_MILLIS);
-            connection
-                    .loop()
-                    .executor()
-                    .schedule(
-                            () -> {
-                                if (connection.state() == State.OPENING) {
-                                    connection.resume(retry);
-                                }
-                            },
-                            START_POLL_MILLIS,
-                            TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void retry(
-            ClientConnection connection, ConnectionOpen method, Principal principal, int waited) {
-        try {
-            open(connection, method, principal, waited);
-        } catch (AmqpException e) {
-            Steps.fail(connection, method, e);
-        }
-    }
-
-    /** Returns null while the broker is not ready. */
-    private @Nullable Publisher publisher(ClientConnection connection, Principal principal) {
-        try {
-            Publisher publisher =
-                    broker.messages()
-                            .publisher(
-                                    principal,
-                                    connection.host(),
-                                    connection.loop().executor(),
-                                    connection.gate()::publishable);
-            // PublishHandler checks each message on arrival. A later refusal could split a
-            // transaction.
-            publisher.skipStorageCheck();
-            return new TracedPublisher(publisher, broker.tracing(), connection);
-        } catch (RefusedException refused) {
-            if (refused.refusal().reason() == Reason.NOT_READY) {
-                return null;
-            }
-            throw Refusals.error(refused.refusal());
-        }
-    }
-
     // Closing
 
     /** Handles connection.close. Exclusive queues are deleted before close-ok is sent. */
@@ -287,10 +193,6 @@ final class ConnectionHandler {
     /** Releases all resources of a connection that has ended for any reason. */
     void release(ClientConnection connection) {
         connection.channels().forEach(ClientChannel::closed);
-        connection.leave();
-        if (!connection.virtualHost().isEmpty()) {
-            hosts.of(connection.principal().tenant())
-                    .connectionEnded(connection, connection.loop().executor());
-        }
+        entrance.leave(connection);
     }
 }

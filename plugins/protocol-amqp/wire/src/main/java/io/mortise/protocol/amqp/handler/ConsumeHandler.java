@@ -94,7 +94,7 @@ final class ConsumeHandler {
         }
         String name = QueueHandler.expand(channel, method.queue());
         access.readQueue(client, name);
-        consume(channel, method, host, QueueHandler.find(client, host, name));
+        consume(channel, method, host, Topology.find(client, host, name));
     }
 
     private void consume(
@@ -127,7 +127,7 @@ final class ConsumeHandler {
                                 timeoutMillis,
                                 method.arguments()),
                         new ConsumerFlow(
-                                channel,
+                                channel.flow(),
                                 queue.flowType(),
                                 queue::flow,
                                 method.noAck() ? Step.DELIVERED_SETTLED : Step.DELIVERED),
@@ -210,7 +210,7 @@ final class ConsumeHandler {
         ClientConnection client = channel.connection();
         String name = QueueHandler.expand(channel, method.queue());
         access.readQueue(client, name);
-        DeclaredQueue queue = QueueHandler.find(client, host(client), name);
+        DeclaredQueue queue = Topology.find(client, host(client), name);
         StreamReading.refuse("basic.get", queue, host(client));
         channel.admitGet();
         queue.used();
@@ -233,7 +233,7 @@ final class ConsumeHandler {
         }
         ConsumerFlow flow =
                 new ConsumerFlow(
-                        channel,
+                        channel.flow(),
                         queue.flowType(),
                         queue::flow,
                         settles ? Step.TAKEN : Step.TAKEN_SETTLED);

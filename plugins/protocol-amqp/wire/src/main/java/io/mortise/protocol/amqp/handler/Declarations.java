@@ -33,6 +33,11 @@ public final class Declarations {
         String thing = Names.of("queue", wanted.name(), virtualHost);
         if (StreamArguments.isStream(wanted.arguments())) {
             StreamArguments.check(wanted, thing);
+            if (wanted.arguments().get(DeclaredQueue.SELECTOR) != null) {
+                throw new AmqpException(
+                        ReplyCode.PRECONDITION_FAILED,
+                        "stream " + thing + " cannot have a selector");
+            }
         } else {
             QueueArguments.check(wanted, thing);
         }
@@ -50,7 +55,7 @@ public final class Declarations {
                     ReplyCode.PRECONDITION_FAILED, "unknown exchange type '" + method.type() + "'");
         }
         String name = Names.strip(method.exchange());
-        ExchangeHandler.checkNotDefault(name);
+        Topology.checkNotDefault(name);
         return new Exchange(
                 name,
                 type,

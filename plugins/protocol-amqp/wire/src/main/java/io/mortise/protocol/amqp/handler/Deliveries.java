@@ -101,15 +101,7 @@ class Deliveries implements QueueListener {
         channel.connection()
                 .frames()
                 .content(channel.number(), method(tag, redelivered, mapping), properties, body);
-        channel.connection().memory().delivered(body.readableBytes());
-        if (channel.connection().quota().isLimited()) {
-            channel.connection().quota().delivered(bytes);
-        }
-        channel.connection().loop().countDelivery();
-        channel.connection()
-                .connection()
-                .meter()
-                .delivered(message.address(), body.readableBytes());
+        channel.connection().delivered(message, bytes);
         consumer.flow().deliver(redelivered);
         if (tracing.active()) {
             tracing.delivered(channel.connection().peer(), message, queue.name(), redelivered);

@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.handler;
 
-import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.host.RecentMessages.Remembered;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
-import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.record.Header;
@@ -23,36 +21,15 @@ import java.util.concurrent.CompletableFuture;
 final class HistoryReplay {
     private HistoryReplay() {}
 
-    /**
-     * Adds a binding and, if it is new, replays the source's history to its destination.
-     *
-     * @param next run when the binding and the replayed messages are stored
-     */
-    static void bind(
-            ClientChannel channel, Method cause, VirtualHost host, Binding binding, Runnable next) {
-        boolean known = host.table().has(binding);
-        Steps.then(
-                channel,
-                cause,
-                host.bind(binding, channel.connection().loop().executor()),
-                _ -> {
-                    if (known || host.histories().isEmpty(binding.source())) {
-                        next.run();
-                    } else {
-                        Steps.then(channel, cause, replay(channel, host, binding), _ -> next.run());
-                    }
-                });
-    }
-
-    private static CompletableFuture<Void> replay(
-            ClientChannel channel, VirtualHost host, Binding binding) {
+    /** Completes when the replayed messages are stored. */
+    static CompletableFuture<Void> replay(Publisher publisher, VirtualHost host, Binding binding) {
         List<CompletableFuture<?>> safe = new ArrayList<>();
         for (Remembered message : host.histories().of(binding.source())) {
             byte[] origin = InboundMapping.origin(message.exchange(), message.routingKey());
             List<Header> headers = InboundMapping.headers(origin, message.properties());
             for (String queue : queues(host, binding, message)) {
                 Address address = host.addressOf(queue);
-                safe.add(append(channel.connection().publisher(), address, message, headers));
+                safe.add(append(publisher, address, message, headers));
             }
         }
         return CompletableFuture.allOf(safe.toArray(CompletableFuture<?>[]::new));

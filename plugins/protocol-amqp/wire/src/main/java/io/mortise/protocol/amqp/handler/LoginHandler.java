@@ -12,23 +12,16 @@ import io.mortise.protocol.amqp.codec.method.ConnectionUpdateSecret;
 import io.mortise.protocol.amqp.codec.method.ConnectionUpdateSecretOk;
 import io.mortise.protocol.amqp.session.AmqpSettings;
 import io.mortise.protocol.amqp.session.ClientConnection;
-import io.mortise.protocol.amqp.session.ClientConnection.State;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.CertificateLogin;
-import io.mortise.spi.security.Credentials;
-import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.Set;
-
-import javax.security.auth.x500.X500Principal;
 
 /** Authenticates clients (connection.start-ok and connection.update-secret). */
 final class LoginHandler {
@@ -45,18 +38,24 @@ final class LoginHandler {
     void onStartOk(ClientConnection connection, ConnectionStartOk method) {
         connection.introduced(method.clientProperties(), method.mechanism());
         connection.authenticating(capabilities(method.clientProperties()));
-        if (method.mechanism().equals(Login.EXTERNAL) && connection.isEncrypted()) {
-            external(connection, method);
-            return;
-        }
-        Login login;
-        try {
-            login = Login.of(method.mechanism(), method.response());
-        } catch (AmqpException e) {
-            refuse(connection, method, e.getMessage());
-            return;
-        }
-        authenticate(connection, login, method);
+        new LoginAttempt(
+                        security,
+                        connection,
+                        refusal -> {
+                            if (refusal == null) {
+                                connection
+                                        .frames()
+                                        .method(
+                                                0,
+                                                new ConnectionTune(
+                                                        settings.maxChannels(),
+                                                        settings.maxFrameBytes(),
+                                                        settings.heartbeatSeconds()));
+                            } else {
+                                refuse(connection, method);
+                            }
+                        })
+                .start(method.response());
     }
 
     private static Set<String> capabilities(FieldTable clientProperties) {
@@ -75,109 +74,6 @@ final class LoginHandler {
         return capable;
     }
 
-    private void authenticate(ClientConnection connection, Login login, ConnectionStartOk method) {
-        connection.pause(ClientConnection.WORKING);
-        security.authenticate(
-                credentials(connection, login),
-                connection.connection().origin(),
-                () -> !connection.isConnected(),
-                connection.loop().executor(),
-                (admission, refusal) ->
-                        connection.resume(
-                                () ->
-                                        authenticated(
-                                                connection, login, method, admission, refusal)));
-    }
-
-    static Credentials credentials(ClientConnection connection, Login login) {
-        return new Credentials(login.userName(), login.password(), "", "amqp", connection.remote());
-    }
-
-    private void authenticated(
-            ClientConnection connection,
-            Login login,
-            ConnectionStartOk method,
-            @Nullable Admission admission,
-            @Nullable Refusal refusal) {
-        if (connection.state() != State.AUTHENTICATING) {
-            return; // closed in the meantime
-        }
-        if (admission != null) {
-            connection.authenticated(name(login, admission.principal()), admission);
-            connection
-                    .frames()
-                    .method(
-                            0,
-                            new ConnectionTune(
-                                    settings.maxChannels(),
-                                    settings.maxFrameBytes(),
-                                    settings.heartbeatSeconds()));
-        } else if (login.isGuest() && isLoopback(connection)) {
-            // The guest login failed. Treat default credentials as anonymous, if that is allowed.
-            anonymous(connection, method);
-        } else {
-            refuse(connection, method, String.valueOf(refusal));
-        }
-    }
-
-    /**
-     * Returns the user name of a login. The principal's name applies whatever name was presented,
-     * for example with a token; only an anonymous client that presented {@code guest} keeps that
-     * name.
-     */
-    private static String name(Login login, Principal principal) {
-        return principal.anonymous() && Login.GUEST.equals(login.userName())
-                ? Login.GUEST
-                : principal.name();
-    }
-
-    private void anonymous(ClientConnection connection, ConnectionStartOk method) {
-        connection.pause(ClientConnection.WORKING);
-        security.authenticate(
-                credentials(connection, Login.NONE),
-                connection.loop().executor(),
-                (admission, refusal) ->
-                        connection.resume(
-                                () ->
-                                        authenticated(
-                                                connection,
-                                                new Login(Login.GUEST, null),
-                                                method,
-                                                admission,
-                                                refusal)));
-    }
-
-    /**
-     * Authenticates a client by its certificate, like RabbitMQ's rabbitmq_auth_mechanism_ssl.
-     * Unless the listener has {@code tls.login}, the user name is the subject in RFC 4514 format.
-     */
-    private void external(ClientConnection connection, ConnectionStartOk method) {
-        X509Certificate certificate = connection.certificate();
-        if (certificate == null) {
-            refuse(connection, method, "connection peer presented no TLS (x.509) certificate");
-            return;
-        }
-        String name = certificate.getSubjectX500Principal().getName(X500Principal.RFC2253);
-        connection.pause(ClientConnection.WORKING);
-        Security.AuthenticationCallback callback =
-                (admission, refusal) ->
-                        connection.resume(
-                                () ->
-                                        authenticated(
-                                                connection,
-                                                new Login(name, null),
-                                                method,
-                                                admission,
-                                                refusal));
-        CertificateLogin login = connection.connection().certificateLogin();
-        if (login == null) {
-            security.identify(name, connection.loop().executor(), callback);
-        } else {
-            Credentials client = credentials(connection, Login.NONE);
-            security.identify(login, client, connection.loop().executor(), callback);
-        }
-    }
-
     /**
      * Renews an expiring login, such as a token, with a new secret. For other logins any secret is
      * accepted, as for RabbitMQ's internal users.
@@ -189,7 +85,7 @@ final class LoginHandler {
         }
         connection.pause(ClientConnection.WORKING);
         security.authenticate(
-                credentials(
+                LoginAttempt.credentials(
                         connection, new Login(connection.userName(), method.newSecret().bytes())),
                 connection.connection().origin(),
                 () -> !connection.isConnected(),
@@ -219,16 +115,8 @@ final class LoginHandler {
         Steps.fail(connection, method, new AmqpException(ReplyCode.NOT_ALLOWED, text));
     }
 
-    private static boolean isLoopback(ClientConnection connection) {
-        return connection.remote().getAddress() != null
-                && connection.remote().getAddress().isLoopbackAddress();
-    }
-
     /** Refuses a login. Clients without authentication_failure_close only see the socket close. */
-    private static void refuse(
-            ClientConnection connection, ConnectionStartOk method, @Nullable String why) {
-        connection.closing("login refused: " + why);
-        connection.loop().counters().refusedLogins().add(1);
+    private static void refuse(ClientConnection connection, ConnectionStartOk method) {
         if (connection.isCapableOf("authentication_failure_close")) {
             String text =
                     "Login was refused using authentication mechanism "

@@ -20,6 +20,9 @@ public final class LoopHandlers implements ServedLoops.Member {
     private final PublishHandler publish;
     private final EarlierWork earlierWork;
     private final ConsumerRights consumerRights;
+    private final Access access;
+    private final Router router;
+    private final Topology topology;
 
     public LoopHandlers(
             ConnectionLoop loop,
@@ -30,15 +33,17 @@ public final class LoopHandlers implements ServedLoops.Member {
             RandomGenerator random) {
         this.loop = loop;
         this.settings = settings;
-        Access access = new Access(broker.security(), hosts);
+        this.access = new Access(broker.security(), hosts);
+        this.router = new Router(hosts, access, clock);
+        this.topology = new Topology(hosts, access);
         this.consumerRights = new ConsumerRights(access);
         this.connection = new ConnectionHandler(broker, hosts, settings);
-        this.publish = new PublishHandler(hosts, access, clock);
+        this.publish = new PublishHandler(router);
         this.earlierWork = new EarlierWork(hosts);
         this.channel =
                 new ChannelHandler(
-                        new ExchangeHandler(hosts, access),
-                        new QueueHandler(hosts, access, random),
+                        new ExchangeHandler(topology),
+                        new QueueHandler(hosts, topology, random),
                         new ConsumeHandler(hosts, access, consumerRights, broker, clock, random),
                         new TransactionHandler(publish));
     }
@@ -49,7 +54,19 @@ public final class LoopHandlers implements ServedLoops.Member {
         return loop;
     }
 
-    AmqpSettings settings() {
+    public Access access() {
+        return access;
+    }
+
+    public Router router() {
+        return router;
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    public AmqpSettings settings() {
         return settings;
     }
 

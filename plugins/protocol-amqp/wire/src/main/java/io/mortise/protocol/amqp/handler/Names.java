@@ -10,14 +10,14 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /** Generates server-assigned names and validates the names that clients choose. */
-final class Names {
+public final class Names {
     private static final String RESERVED = "amq.";
     private static final int RANDOM_BYTES = 16;
 
     private Names() {}
 
     /** Generates a random name, such as RabbitMQ's {@code amq.gen-...} and {@code amq.ctag-...}. */
-    static String random(String prefix, RandomGenerator random) {
+    public static String random(String prefix, RandomGenerator random) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
         return prefix + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -40,7 +40,7 @@ final class Names {
     }
 
     /** Formats a resource as it is named in error texts. */
-    static String of(String kind, String name, String virtualHost) {
+    public static String of(String kind, String name, String virtualHost) {
         return kind + " '" + name + "' in vhost '" + virtualHost + "'";
     }
 

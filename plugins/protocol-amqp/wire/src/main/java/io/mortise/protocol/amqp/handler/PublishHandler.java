@@ -4,19 +4,14 @@ package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
-import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.BasicReturn;
-import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Targets;
-import io.mortise.protocol.amqp.host.VirtualHost;
-import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.Expiration;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
-import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
@@ -24,42 +19,20 @@ import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
-import io.mortise.spi.runtime.Clock;
-import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** Handles basic.publish (AMQP 0-9-1, 1.8.3.7). */
 final class PublishHandler {
-    private static final int REMEMBERED = 4096;
 
-    private final VirtualHosts hosts;
-    private final Access access;
-    private final Clock clock;
     private final Outcomes outcomes = new Outcomes();
-    private final @Nullable Known[] known = new @Nullable Known[REMEMBERED];
 
-    PublishHandler(VirtualHosts hosts, Access access, Clock clock) {
-        this.hosts = hosts;
-        this.access = access;
-        this.clock = clock;
+    private final Router router;
+
+    PublishHandler(Router router) {
+        this.router = router;
     }
-
-    /**
-     * A cached route for one exchange and key, valid until the routing table or the rules change.
-     */
-    private record Known(
-            Principal principal,
-            String host,
-            String exchange,
-            String routingKey,
-            long tableVersion,
-            long rulesVersion,
-            Targets targets) {}
 
     /**
      * Handles a completely received message.
@@ -91,7 +64,7 @@ final class PublishHandler {
                 outcome = number == 0 ? outcome : thenNack(channel, number, targets, outcome);
             }
             if (!targets.bounded().isEmpty() && number > 0) {
-                outcome = whenCounted(channel, targets, outcome);
+                outcome = Router.whenCounted(channel.connection(), targets, outcome);
             }
             Registration memory = channel.incoming().publish();
             if (memory == null) {
@@ -204,43 +177,6 @@ final class PublishHandler {
         };
     }
 
-    /**
-     * Delays the confirm until bounded queues have counted the message, so that a publisher that
-     * awaits each confirm is refused exactly at the queue's limit.
-     */
-    private static PublishCallback whenCounted(
-            ClientChannel channel, Targets targets, PublishCallback outcome) {
-        Executor loop = channel.connection().loop().executor();
-        return refusal -> {
-            if (refusal == null) {
-                targets.counted().thenRunAsync(() -> outcome.completed(null), loop);
-            } else {
-                outcome.completed(refusal);
-            }
-        };
-    }
-
-    /** Dead-letters the message for those full queues that have reject-publish-dlx. */
-    private void refuse(
-            ClientChannel channel,
-            BasicPublish method,
-            BasicProperties sent,
-            ByteBuf body,
-            Targets targets) {
-        VirtualHost host = hosts.of(channel.connection().principal().tenant());
-        for (DeclaredQueue queue : targets.refusing()) {
-            if (queue.settings().refusedAreDead()) {
-                channel.connection().underWay().died(queue.name());
-                host.refused(
-                        queue,
-                        method.exchange(),
-                        RoutingKeys.of(method.routingKey(), sent.headers()),
-                        RoutingKeys.hide(sent),
-                        body.retainedDuplicate());
-            }
-        }
-    }
-
     private void check(ClientConnection client, BasicPublish method, BasicProperties properties) {
         if (method.immediate()) {
             throw new AmqpException(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
@@ -248,16 +184,7 @@ final class PublishHandler {
         if (properties.has(Property.EXPIRATION)) {
             Expiration.millis(properties);
         }
-        String user = properties.text(Property.USER_ID);
-        if (user != null && !user.equals(client.userName()) && !access.impersonates(client)) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
-                    "user_id property set to '"
-                            + user
-                            + "' but authenticated user was '"
-                            + client.userName()
-                            + "'");
-        }
+        router.checkUserId(client, properties.text(Property.USER_ID));
     }
 
     /**
@@ -282,15 +209,13 @@ final class PublishHandler {
             Targets targets,
             PublishCallback outcome) {
         BasicProperties properties = RoutingKeys.hide(sent);
-        for (int i = 0; i < targets.mortal().size(); i++) {
-            channel.connection().underWay().died(targets.mortal().get(i));
-        }
-        if (targets.toQuorum() && properties.has(Property.PRIORITY)) {
-            hosts.of(channel.connection().principal().tenant())
-                    .warnings()
-                    .quorumPriority(properties.number(Property.PRIORITY, 0), method.exchange());
-        }
-        targets.exchangeCounts().count(targets.queues().size());
+        router.record(
+                channel.connection(),
+                targets,
+                method.exchange(),
+                method.routingKey(),
+                properties,
+                body);
         if (targets.routed()) {
             channel.flow().count(Step.ROUTED, targets.queues().size());
         } else if (method.mandatory()) {
@@ -298,29 +223,14 @@ final class PublishHandler {
         } else {
             channel.flow().count(Step.DROPPED, 1);
         }
-        if (!targets.remembering().isEmpty()) {
-            VirtualHost host = hosts.of(channel.connection().principal().tenant());
-            host.histories()
-                    .remember(
-                            host.table(),
-                            targets,
-                            method.exchange(),
-                            method.routingKey(),
-                            properties,
-                            body);
-        }
-        if (targets.count() == 0) {
-            outcome.completed(null); // there is nothing to append
-            return;
-        }
-        targets.append(
+        router.append(
                 channel.connection().publisher(),
+                targets,
                 properties,
                 properties.equals(sent)
                         ? null
                         : RoutingKeys.of(method.routingKey(), sent.headers()),
                 body,
-                clock,
                 outcome);
     }
 
@@ -340,65 +250,25 @@ final class PublishHandler {
                 .content(channel.number(), returned, properties.asBuffer(), body);
     }
 
-    // Routing
+    private void refuse(
+            ClientChannel channel,
+            BasicPublish method,
+            BasicProperties sent,
+            ByteBuf body,
+            Targets targets) {
+        if (!targets.refusing().isEmpty()) {
+            router.deadLetterRefused(
+                    channel.connection(),
+                    targets,
+                    method.exchange(),
+                    RoutingKeys.of(method.routingKey(), sent.headers()),
+                    RoutingKeys.hide(sent),
+                    body);
+        }
+    }
 
     private Targets targets(
             ClientConnection client, BasicPublish method, BasicProperties properties) {
-        VirtualHost host = hosts.of(client.principal().tenant());
-        long table = host.table().version();
-        long rules = access.version();
-        access.entrance(client);
-        int slot = slot(method);
-        Known found = known[slot];
-        if (found != null
-                && found.tableVersion == table
-                && found.rulesVersion == rules
-                && found.exchange.equals(method.exchange())
-                && found.routingKey.equals(method.routingKey())
-                && found.principal.equals(client.principal())
-                && found.host.equals(client.host())
-                && !properties.has(Property.HEADERS)) {
-            return found.targets;
-        }
-        Exchange exchange = exchange(client, host, method);
-        FieldTable headers = properties.headers();
-        RoutingKeys keys = RoutingKeys.of(method.routingKey(), headers);
-        access.writeKeys(client, host, exchange, keys.all());
-        Targets targets = Targets.find(host, exchange, keys, properties);
-        if (headers.isEmpty() && host.table().isDecidedByKey(method.exchange())) {
-            known[slot] =
-                    new Known(
-                            client.principal(),
-                            client.host(),
-                            method.exchange(),
-                            method.routingKey(),
-                            table,
-                            rules,
-                            targets);
-        }
-        return targets;
-    }
-
-    private static int slot(BasicPublish method) {
-        int hash = method.exchange().hashCode() * 31 + method.routingKey().hashCode();
-        return hash * 0x9E3779B9 >>> 20; // one of 4 096 slots
-    }
-
-    private Exchange exchange(ClientConnection client, VirtualHost host, BasicPublish method) {
-        String name = method.exchange();
-        access.writeExchange(client, name);
-        if (name.equals(Exchange.DEFAULT)) {
-            return VirtualHost.DEFAULT_EXCHANGE;
-        }
-        Exchange exchange = host.table().exchange(name);
-        if (exchange == null) {
-            throw new AmqpException(
-                    ReplyCode.NOT_FOUND, "no " + Names.of("exchange", name, host.name()));
-        } else if (exchange.internal()) {
-            throw new AmqpException(
-                    ReplyCode.ACCESS_REFUSED,
-                    "cannot publish to internal " + Names.of("exchange", name, host.name()));
-        }
-        return exchange;
+        return router.targets(client, method.exchange(), method.routingKey(), null, properties);
     }
 }

@@ -7,6 +7,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.spi.queue.Selector;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,7 @@ final class QueueArguments {
                                 "all",
                                 "failed",
                                 "returned"));
+        RULES.put(DeclaredQueue.SELECTOR, (value, _) -> selector(value));
         RULES.put(RETRY_MIN, (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
         RULES.put(RETRY_MAX, (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
     }
@@ -207,6 +209,15 @@ final class QueueArguments {
 
     private static @Nullable String type(FieldValue value, char type) {
         return value.type() == type ? null : "{unacceptable_type," + value.typeName() + "}";
+    }
+
+    private static @Nullable String selector(FieldValue value) {
+        try {
+            var _ = new Selector(String.valueOf(value.value()));
+            return type(value, 'S');
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
     }
 
     private static @Nullable String whole(FieldValue value) {

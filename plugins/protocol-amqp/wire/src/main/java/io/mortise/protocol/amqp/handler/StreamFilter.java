@@ -19,11 +19,11 @@ import java.util.Set;
  * @param values the accepted values, or null to accept all messages
  * @param unfiltered whether messages without the header are accepted too
  */
-record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
+public record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
     private static final String VALUE = "x-stream-filter-value";
 
     /** Reads the arguments of basic.consume. */
-    static StreamFilter of(FieldTable arguments) {
+    public static StreamFilter of(FieldTable arguments) {
         FieldValue filter = arguments.get("x-stream-filter");
         FieldValue unfiltered = arguments.get("x-stream-match-unfiltered");
         return new StreamFilter(
@@ -42,7 +42,7 @@ record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
         return texts;
     }
 
-    boolean matches(BasicProperties properties) {
+    public boolean matches(BasicProperties properties) {
         if (values == null) {
             return true;
         }

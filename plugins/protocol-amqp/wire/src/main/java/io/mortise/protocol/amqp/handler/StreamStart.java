@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /** The start position of a stream consumer, from the argument {@code x-stream-offset}. */
-sealed interface StreamStart {
+public sealed interface StreamStart {
     String ARGUMENT = "x-stream-offset";
 
     /** Starts at the oldest message. */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.handler;
 
-import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A publisher that reports the messages of one connection to its meter and to tracing. Confined to
  * the connection's event loop.
  */
-record TracedPublisher(Publisher publisher, Tracing tracing, ClientConnection connection)
+public record TracedPublisher(Publisher publisher, Tracing tracing, AmqpConnection connection)
         implements Publisher {
     @Override
     public void publish(Message message, @Nullable PublishCallback callback) {

@@ -168,4 +168,17 @@ public final class ChannelConsumer {
         consumer().acknowledgeUpTo(settledUpTo);
         settledUpTo = -1;
     }
+
+    ConsumerState describe(int channel, int channelPrefetch) {
+        int prefetch = prefetch(channelPrefetch);
+        return new ConsumerState(
+                channel,
+                tag,
+                queue,
+                terms,
+                prefetch == ConsumerSpec.UNLIMITED ? 0 : prefetch,
+                isBasicGet() || consumer().active(),
+                unsettled,
+                isSettled() ? 0 : flow.millisSinceProgress());
+    }
 }

@@ -9,9 +9,9 @@ import io.mortise.protocol.amqp.traffic.Traffic;
 import java.util.function.Consumer;
 
 /**
- * The message counters of one channel since it was opened. Counts of incoming messages are added to
- * the plugin's totals at the end of an event loop iteration, so each message costs only an
- * addition. Confined to the connection's event loop.
+ * The message counters of one channel or session since it was opened. Counts of incoming messages
+ * are added to the plugin's totals at the end of an event loop iteration, so each message costs
+ * only an addition. Confined to the connection's event loop.
  */
 public final class ChannelFlow {
     private static final Step[] STEPS = Step.values();
@@ -27,8 +27,12 @@ public final class ChannelFlow {
     private long bytes;
     private boolean waits;
 
-    ChannelFlow(ConnectionLoop loop) {
+    public ChannelFlow(ConnectionLoop loop) {
         this.loop = loop;
+    }
+
+    ConnectionLoop loop() {
+        return loop;
     }
 
     /** Counts a published message. */

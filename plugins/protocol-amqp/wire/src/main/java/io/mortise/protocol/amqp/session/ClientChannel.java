@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The state of one AMQP channel. Confined to the connection's event loop. */
 public final class ClientChannel {
@@ -243,6 +244,13 @@ public final class ClientChannel {
         }
     }
 
+    Stream<ConsumerState> describeConsumers() {
+        return Stream.concat(
+                        consumers.values().stream(),
+                        takers.values().stream().filter(it -> !it.isSettled()))
+                .map(it -> it.describe(number, channelPrefetch));
+    }
+
     public void add(ChannelConsumer consumer) {
         consumers.put(consumer.tag(), consumer);
     }
@@ -402,7 +410,7 @@ public final class ClientChannel {
     }
 
     public boolean isRevoked() {
-        return revoked;
+        return revoked || connection.isRevoked();
     }
 
     /** Sends channel.close and waits for its answer. */

@@ -2,136 +2,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.session;
 
-import io.mortise.connections.OpenConnection;
 import io.mortise.protocol.amqp.codec.AmqpException;
-import io.mortise.protocol.amqp.codec.FieldTable;
-import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.codec.method.ConnectionBlocked;
 import io.mortise.protocol.amqp.codec.method.ConnectionClose;
 import io.mortise.protocol.amqp.codec.method.ConnectionCloseOk;
+import io.mortise.protocol.amqp.codec.method.ConnectionUnblocked;
 import io.mortise.protocol.amqp.codec.method.Method;
-import io.mortise.protocol.amqp.traffic.Traffic.Event;
-import io.mortise.spi.Registration;
-import io.mortise.spi.broker.ClientQuota;
-import io.mortise.spi.broker.Publisher;
-import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.Connection;
-import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.Principal;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
-/** The state of one client connection. Confined to its event loop. */
-public final class ClientConnection extends OpenConnection {
-    /** The pause reason while a method's asynchronous work is running. */
-    public static final int WORKING = 1;
-
-    /** The pause reason while a message waits for memory. */
-    static final int RESERVING = 8;
-
-    /** The pause reason after a basic.get that has overdrawn the tenant's consume rate. */
-    static final int GETTING = 16;
-
-    private static final int CLOSE_SECONDS = 10;
-
-    /** The seconds that a client has to read the close reason if its reply cannot be decoded. */
-    private static final int LOST_SECONDS = 2;
-
-    private final ConnectionLoop loop;
+/** An AMQP 0-9-1 connection with its channels. Confined to its event loop. */
+public final class ClientConnection extends AmqpConnection {
     private final FrameWriter frames;
-    private final Events events;
-    private final String host;
-    private final PublishGate gate = new PublishGate(this);
-    private final ConnectionMemory memory;
     private final IntObjectMap<ClientChannel> channels = new IntObjectHashMap<>();
-    private State state = State.HEADER;
     private Set<String> capabilities = Set.of();
-    private String userName = "";
-    private @Nullable Principal login;
-    private @Nullable Principal principal;
-    private FieldTable properties = FieldTable.EMPTY;
-    private String mechanism = "";
-    private final long connectedAtMillis;
-    private @Nullable Publisher publisher;
-    private @Nullable Registration seat;
-    private ConnectionQuota quota;
-    private String virtualHost = "";
-    private int maxChannels;
-    private int maxFrameBytes = AmqpSettings.MIN_FRAME_BYTES;
-    private int heartbeatSeconds;
-    private final PendingWork underWay = new PendingWork();
     private final List<ClientChannel> confirming = new ArrayList<>();
-    private int secondsSinceRead;
     private int secondsSinceWrite;
-    private int secondsClosing;
-    private boolean gone;
-    private long receivedBytes;
-    private long reads;
-    private int patienceSeconds = CLOSE_SECONDS;
-    private int nextSecondTick;
-    private long entranceVersion = -1;
-    private long consumersVersion = -1;
-
-    /** Callbacks to the connection's handler. */
-    public interface Events {
-        /** Called when reading resumes, to process the buffered bytes. */
-        void readable();
-
-        /** Called when the connection has ended or is closing, to release its resources. */
-        void ended();
-
-        /** Called twice a second while the connection is open, to end what is no longer allowed. */
-        void checkRights();
-    }
+    private boolean blockReported;
 
     public ClientConnection(Connection connection, ConnectionLoop loop, Events events) {
-        super(connection, loop);
-        this.loop = loop;
-        this.events = events;
-        InetSocketAddress remote = connection.remote();
-        this.host =
-                remote.getAddress() == null
-                        ? remote.getHostString()
-                        : remote.getAddress().getHostAddress();
-        this.connectedAtMillis = loop.clock().wallMillis();
+        super(connection, loop, events);
         this.frames = new FrameWriter(outbox());
-        this.memory = new ConnectionMemory(this, loop.usage().memory(), loop.usage().overdraft());
-        this.quota = new ConnectionQuota(this, ClientQuota.NONE);
-        loop.add(this);
-        nextSecondTick = loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND;
-        loop.wheel().schedule(this, loop.wheel().now() + 1);
     }
 
-    /** The lifecycle states of a connection. */
-    public enum State {
-        /** No protocol header yet. */
-        HEADER,
-        /** Waits for connection.start-ok. */
-        STARTING,
-        /** The credentials are being verified. */
-        AUTHENTICATING,
-        /** Waits for connection.tune-ok. */
-        TUNING,
-        /** Waits for connection.open, or for the broker to become ready. */
-        OPENING,
-        OPEN,
-        /** Has sent connection.close and waits for close-ok. */
-        CLOSING,
-        /** Closed. Further bytes are discarded. */
-        CLOSED
+    @Override
+    public String protocol() {
+        return "AMQP 0-9-1";
     }
 
-    public ConnectionLoop loop() {
-        return loop;
+    /** Records that authentication has started after connection.start-ok. */
+    public void authenticating(Set<String> clientCapabilities) {
+        authenticating();
+        capabilities = clientCapabilities;
+    }
+
+    @Override
+    public void tuned(int channelMax, int frameMax, int heartbeat) {
+        super.tuned(channelMax, frameMax, heartbeat);
+        frames.limit(frameMax);
     }
 
     /** Writes frames to the client. */
@@ -139,261 +55,22 @@ public final class ClientConnection extends OpenConnection {
         return frames;
     }
 
-    public State state() {
-        return state;
-    }
-
-    public boolean isOpen() {
-        return state == State.OPEN;
-    }
-
-    /** Returns true if frames may be processed now. */
-    public boolean accepts() {
-        return state != State.CLOSED && !isPausedFor(WORKING | RESERVING | GETTING);
-    }
-
-    /** Returns the gate that applies backpressure to publishing. */
-    public PublishGate gate() {
-        return gate;
-    }
-
-    /** Returns the connection's share of the broker's memory budget. */
-    public ConnectionMemory memory() {
-        return memory;
-    }
-
-    /** The peer's address. */
-    public InetSocketAddress remote() {
-        return connection().remote();
-    }
-
-    /** Returns true if the socket is still connected. Thread-safe. */
-    public boolean isConnected() {
-        return connection().channel().isActive();
-    }
-
-    /** Returns the peer's address as used in access rules. */
-    public String host() {
-        return host;
-    }
-
-    /** Returns true if the connection uses TLS. */
-    public boolean isEncrypted() {
-        return connection().encrypted();
-    }
-
-    /** Returns the client's TLS certificate, or null. */
-    public @Nullable X509Certificate certificate() {
-        return connection().certificate();
-    }
-
     /** Returns true if the client announced the capability. */
     public boolean isCapableOf(String capability) {
         return capabilities.contains(capability);
     }
 
-    /** Returns the client properties from connection.start-ok. */
-    public FieldTable properties() {
-        return properties;
-    }
-
-    /** Returns the SASL mechanism that the client used. */
-    public String mechanism() {
-        return mechanism;
-    }
-
-    /** Returns the connection time in milliseconds since the epoch. */
-    public long connectedAtMillis() {
-        return connectedAtMillis;
-    }
-
-    /**
-     * Returns the connection name in RabbitMQ's format: {@code 127.0.0.1:50000 -> 127.0.0.1:5672}.
-     */
-    public String name() {
-        return text(remote()) + " -> " + text(local());
-    }
-
-    /** Returns the client's identity for tracing spans. The connection must be open. */
-    public Tracing.Peer peer() {
-        return new Tracing.Peer("amqp", principal().tenant(), name(), host());
-    }
-
-    /** The address that the peer reached. */
-    public InetSocketAddress local() {
-        return connection().channel().localAddress() instanceof InetSocketAddress address
-                ? address
-                : remote();
-    }
-
-    private static String text(InetSocketAddress address) {
-        String host = address.getHostString();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
-    }
-
-    /** Returns true if the connection uses TLS. */
-    public boolean encrypted() {
-        return connection().encrypted();
-    }
-
-    /** Returns the principal that logged in. */
-    public Principal login() {
-        return Objects.requireNonNull(login);
-    }
-
-    /** Returns the principal that the client acts as, whose tenant may differ from the login's. */
-    public Principal principal() {
-        return Objects.requireNonNull(principal);
-    }
-
-    /** The name that the client logged in with. */
-    public String userName() {
-        return userName;
-    }
-
-    /** The virtual host, once open. */
-    public String virtualHost() {
-        return virtualHost;
-    }
-
-    /** Returns the connection's publisher. The connection must be open. */
-    public Publisher publisher() {
-        return Objects.requireNonNull(publisher);
-    }
-
-    /** Returns the client's work that is not yet visible in the queues. */
-    public PendingWork underWay() {
-        return underWay;
-    }
-
-    // Rights
-
-    /**
-     * Returns the version of the rules that last admitted the client to its virtual host, or -1.
-     */
-    public long entranceVersion() {
-        return entranceVersion;
-    }
-
-    public void entranceChecked(long rulesVersion) {
-        entranceVersion = rulesVersion;
-    }
-
-    /** Returns the version of the rules against which all consumers were last checked, or -1. */
-    public long consumersVersion() {
-        return consumersVersion;
-    }
-
-    public void consumersChecked(long rulesVersion) {
-        consumersVersion = rulesVersion;
-    }
-
-    // The handshake
-
-    /** Records that the protocol header was accepted. */
-    public void starting() {
-        state = State.STARTING;
-    }
-
-    /** Stores the client properties and mechanism from connection.start-ok. */
-    public void introduced(FieldTable clientProperties, String saslMechanism) {
-        properties = clientProperties;
-        mechanism = saslMechanism;
-    }
-
-    /** Records that authentication has started after connection.start-ok. */
-    public void authenticating(Set<String> clientCapabilities) {
-        state = State.AUTHENTICATING;
-        capabilities = clientCapabilities;
-    }
-
-    /** Records a successful authentication. */
-    public void authenticated(String loginName, Admission admission) {
-        state = State.TUNING;
-        userName = loginName;
-        loop.traffic().count(Event.LOGGED_IN);
-        login = admission.principal();
-        principal = login;
-        renewed(admission);
-        FieldValue given = properties.get("connection_name");
-        connection().identified(given == null ? "" : String.valueOf(given.value()), login);
-        connection().established();
-    }
-
-    /** Sets the login's expiry from the admission. */
-    public void renewed(Admission admission) {
-        admit(admission, this::expired);
-    }
-
-    private void expired() {
-        String text = "the credential of user '" + userName + "' has expired";
-        close(new AmqpException(ReplyCode.NOT_ALLOWED, text), null);
-    }
-
-    /** Applies the values from connection.tune-ok. */
-    public void tuned(int channelMax, int frameMax, int heartbeat) {
-        state = State.OPENING;
-        maxChannels = channelMax;
-        maxFrameBytes = frameMax;
-        heartbeatSeconds = heartbeat;
-        frames.limit(frameMax);
-    }
-
-    /** Stores the registration that counts this connection against its limits until it closes. */
-    public void counted(Registration counted) {
-        seat = counted;
-    }
-
-    /** Stores the quota that counts this connection against its tenant's until it closes. */
-    public void limitedBy(ClientQuota counted) {
-        quota = new ConnectionQuota(this, counted);
-    }
-
-    public ConnectionQuota quota() {
-        return quota;
-    }
-
-    /** Sets the principal that the client acts as in the requested virtual host. */
-    public void entered(Principal known) {
-        principal = known;
-    }
-
-    /** connection.open was granted. */
-    public void opened(String name, Publisher messages) {
-        state = State.OPEN;
-        loop.traffic().count(Event.CONNECTION_OPENED);
-        virtualHost = name;
-        publisher = messages;
-    }
-
-    /** Returns the negotiated maximum number of channels. */
-    public int maxChannels() {
-        return maxChannels;
-    }
-
-    /** Returns the negotiated heartbeat interval, or 0 if heartbeats are disabled. */
-    public int heartbeatSeconds() {
-        return heartbeatSeconds;
-    }
-
-    /** The largest frame that either side sends. */
-    public int maxFrameBytes() {
-        return maxFrameBytes;
-    }
-
-    // Channels
-
     /** Returns the channel with that number, creating it for its first frame. */
     public ClientChannel channel(int number) {
         ClientChannel channel = channels.get(number);
         if (channel == null) {
-            if (channels.size() >= maxChannels) {
+            if (channels.size() >= maxChannels()) {
                 throw new AmqpException(
                         ReplyCode.NOT_ALLOWED,
                         "number of channels opened ("
                                 + channels.size()
                                 + ") has reached the negotiated channel_max ("
-                                + maxChannels
+                                + maxChannels()
                                 + ")");
             }
             channel = new ClientChannel(this, number);
@@ -406,7 +83,7 @@ public final class ClientConnection extends OpenConnection {
         return channels.size();
     }
 
-    /** All channels. */
+    @Override
     public List<ClientChannel> channels() {
         return List.copyOf(channels.values());
     }
@@ -414,148 +91,6 @@ public final class ClientConnection extends OpenConnection {
     /** Removes a closed channel, so that its number can be reused. */
     public void forget(ClientChannel channel) {
         channels.remove(channel.number());
-    }
-
-    // Reading
-
-    /**
-     * Resumes reading after {@linkplain #WORKING asynchronous work} has completed.
-     *
-     * @param next runs before anything else is read, and may pause reading again
-     */
-    public void resume(Runnable next) {
-        dropPause(WORKING);
-        try {
-            next.run();
-        } finally {
-            readOn();
-        }
-    }
-
-    @Override
-    protected void readOn() {
-        if (state != State.CLOSED) {
-            super.readOn();
-        }
-        if (accepts()) {
-            events.readable();
-        }
-    }
-
-    /** Records that bytes were received. */
-    public void touch(int bytes) {
-        receivedBytes += bytes;
-        loop.countReceived(bytes);
-        reads++;
-        secondsSinceRead = 0;
-    }
-
-    /** Returns the total number of bytes received. */
-    public long receivedBytes() {
-        return receivedBytes;
-    }
-
-    /** Returns the number of socket reads. */
-    public long reads() {
-        return reads;
-    }
-
-    /** Returns true if reading is paused by publish backpressure or a wait for memory. */
-    public boolean isHeldBack() {
-        return isPausedFor(PUBLISHING | RESERVING);
-    }
-
-    // Closing
-
-    /** Answers an unsupported protocol header with the supported one, and closes the connection. */
-    public void refuseHeader(byte[] header) {
-        closing("the client sent an unsupported protocol header");
-        frames.bytes(header);
-        finish();
-    }
-
-    /** Sends connection.close and waits for its answer. */
-    public void close(AmqpException why, @Nullable Method cause) {
-        if (state == State.CLOSING || state == State.CLOSED) {
-            return;
-        }
-        closing(why.replyText());
-        int code = cause == null ? 0 : cause.code();
-        Method close =
-                new ConnectionClose(why.code().code(), why.replyText(), code >>> 16, code & 0xFFFF);
-        frames.method(0, close);
-        state = State.CLOSING;
-        events.ended();
-        unpause(WORKING | RESERVING | GETTING);
-    }
-
-    /** Shortens the close timeout, because further input can no longer be split into frames. */
-    public void framingLost() {
-        patienceSeconds = LOST_SECONDS;
-    }
-
-    /** Answers connection.close and then closes the socket. */
-    public void closedByPeer() {
-        closing("the client sent connection.close");
-        frames.method(0, new ConnectionCloseOk());
-        finish();
-    }
-
-    /** Closes the socket after the pending writes. */
-    public void finish() {
-        if (state == State.CLOSED) {
-            return;
-        }
-        boolean told = state == State.CLOSING;
-        state = State.CLOSED;
-        if (!told) {
-            events.ended();
-        }
-        outbox().finish();
-    }
-
-    /** Reports an unexpected failure to the Netty pipeline. */
-    public void broken(Throwable failure) {
-        connection().channel().pipeline().fireExceptionCaught(failure);
-    }
-
-    /** Releases the connection's state after its socket has closed. */
-    public void closed() {
-        closing("the socket was closed without connection.close");
-        if (state != State.CLOSED && state != State.CLOSING) {
-            state = State.CLOSED;
-            events.ended();
-        }
-        state = State.CLOSED;
-        if (!virtualHost.isEmpty() && !gone) {
-            gone = true;
-            loop.traffic().count(Event.CONNECTION_CLOSED);
-        }
-        forgetExpiry();
-        outbox().release();
-        loop.remove(this);
-    }
-
-    @Override
-    protected void revoke(Set<Principal> principals) {
-        if (login != null && principals.contains(login)) {
-            channels().forEach(ClientChannel::markRevoked);
-            String text = "user '" + userName + "' was deleted or its password was changed";
-            close(new AmqpException(ReplyCode.CONNECTION_FORCED, text), null);
-        }
-    }
-
-    /** Closes the publisher and releases the connection's count against the connection limits. */
-    public void leave() {
-        if (publisher != null) {
-            publisher.close();
-            publisher = null;
-        }
-        quota.close();
-        if (seat != null) {
-            seat.close();
-            seat = null;
-        }
     }
 
     /** Schedules a channel's confirms for the end of the event loop iteration. */
@@ -566,7 +101,7 @@ public final class ClientConnection extends OpenConnection {
 
     @Override
     protected void lastWrites() {
-        if (state != State.CLOSED) {
+        if (state() != State.CLOSED) {
             for (int i = 0; i < confirming.size(); i++) {
                 confirming.get(i).confirm();
             }
@@ -576,47 +111,66 @@ public final class ClientConnection extends OpenConnection {
     }
 
     @Override
-    protected int due(int now) {
-        if (isOpen()) {
-            events.checkRights();
-        }
-        if (now - nextSecondTick >= 0) {
-            nextSecondTick = now + ConnectionLoop.TICKS_PER_SECOND;
-            tick();
-        }
-        return now + 1;
+    public List<ConsumerState> consumers() {
+        return channels.values().stream().flatMap(ClientChannel::describeConsumers).toList();
     }
 
-    /** Checks timeouts and sends heartbeats. Called once a second. */
-    private void tick() {
-        secondsSinceRead++;
-        secondsSinceWrite++;
-        if (state == State.CLOSING || state == State.CLOSED) {
-            if (++secondsClosing > patienceSeconds) {
-                connection().channel().close();
-            }
-            return;
+    @Override
+    public int unsettledCount() {
+        return channels.values().stream().mapToInt(it -> it.unsettled().count()).sum();
+    }
+
+    @Override
+    public void resumeConsumers() {
+        channels().forEach(ClientChannel::resumeConsumers);
+    }
+
+    @Override
+    protected void holdPublishers() {
+        pause(PUBLISHING);
+    }
+
+    @Override
+    protected void releasePublishers() {
+        if (blockReported && isOpen()) {
+            frames.method(0, new ConnectionUnblocked());
         }
-        gate.tick();
-        if (memory.tick()) {
-            close(ConnectionMemory.stallError(), null);
-            return;
-        }
-        if (heartbeatSeconds == 0) {
-            return;
-        }
-        if (secondsSinceWrite * 2 >= heartbeatSeconds) {
-            frames.heartbeat();
-        }
-        if (!isPaused() && secondsSinceRead > 2 * heartbeatSeconds) {
-            loop.counters().heartbeatTimeouts().add(1);
-            closing("no data received for two heartbeat intervals of " + heartbeatSeconds + " s");
-            connection().channel().close(); // like RabbitMQ, send no close to a dead peer
+        blockReported = false;
+        unpause(PUBLISHING);
+    }
+
+    @Override
+    protected void reportBlocked(String reason) {
+        if (!blockReported && isOpen() && isCapableOf("connection.blocked")) {
+            blockReported = true;
+            frames.method(0, new ConnectionBlocked(reason));
         }
     }
 
     @Override
-    public String toString() {
-        return "amqp client '" + printable(userName) + "' at " + remote();
+    protected void keepAlive() {
+        if (++secondsSinceWrite * 2 >= heartbeatSeconds()) {
+            frames.heartbeat();
+        }
+    }
+
+    @Override
+    public void close(AmqpException why) {
+        close(why, null);
+    }
+
+    /** Sends connection.close and waits for its answer. */
+    public void close(AmqpException why, @Nullable Method cause) {
+        int code = cause == null ? 0 : cause.code();
+        Method close =
+                new ConnectionClose(why.code().code(), why.replyText(), code >>> 16, code & 0xFFFF);
+        beginClose(why.replyText(), () -> frames.method(0, close));
+    }
+
+    /** Answers connection.close and then closes the socket. */
+    public void closedByPeer() {
+        closing("the client sent connection.close");
+        frames.method(0, new ConnectionCloseOk());
+        finish();
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The state that the connections of one event loop share. Confined to that event loop. */
-public final class ConnectionLoop extends EventLoopConnections<ClientConnection> {
+public final class ConnectionLoop extends EventLoopConnections<AmqpConnection> {
     private final Counters counters;
     private final Usage usage;
     private final Clock clock;

@@ -31,7 +31,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     /** The budget reports a stall every 10 s. */
     private static final int MAX_STALLS = PERIOD_SECONDS / 10;
 
-    private final ClientConnection connection;
+    private final AmqpConnection connection;
     private final MemoryBudget budget;
     private final Overdraft overdraft;
     private @Nullable Claim waiting;
@@ -49,7 +49,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     private int secondsHolding;
     private long transferredBefore;
 
-    ConnectionMemory(ClientConnection connection, MemoryBudget budget, Overdraft overdraft) {
+    ConnectionMemory(AmqpConnection connection, MemoryBudget budget, Overdraft overdraft) {
         this.connection = connection;
         this.budget = budget;
         this.overdraft = overdraft;
@@ -92,7 +92,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
             if (connection.loop().isLowOnDisk()) {
                 memory.close(); // its publisher may stay blocked for long
             } else if (!connection.isHeldBack() && ++stalls == MAX_STALLS) {
-                connection.close(stallError(), null);
+                connection.close(stallError());
             }
         }
 
@@ -262,16 +262,18 @@ public final class ConnectionMemory implements Overdraft.Borrower {
      */
     public void delivered(int bytes) {
         if (bytes > MemoryBudget.SMALL_BYTES) {
-            Registration memory = budget.charge(bytes);
-            unsentDeliveries++;
-            connection
-                    .outbox()
-                    .whenSent(
-                            () -> {
-                                unsentDeliveries--;
-                                memory.close();
-                            });
+            connection.outbox().whenSent(chargeDelivery(bytes)::close);
         }
+    }
+
+    /** Counts an unsent delivery until the result is closed, exactly once. */
+    public Registration chargeDelivery(int bytes) {
+        Registration memory = budget.charge(bytes);
+        unsentDeliveries++;
+        return () -> {
+            unsentDeliveries--;
+            memory.close();
+        };
     }
 
     /** Returns true if the pool has no room for a delivery of this size now. */

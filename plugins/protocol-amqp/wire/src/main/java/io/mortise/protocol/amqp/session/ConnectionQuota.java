@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * deliveries. Confined to the connection's event loop.
  */
 public final class ConnectionQuota {
-    private final ClientConnection connection;
+    private final AmqpConnection connection;
     private final ClientQuota quota;
     private final QuotaWait publishing;
     private final QuotaWait consuming;
 
-    ConnectionQuota(ClientConnection connection, ClientQuota quota) {
+    ConnectionQuota(AmqpConnection connection, ClientQuota quota) {
         this.connection = connection;
         this.quota = quota;
         this.publishing =
@@ -57,13 +57,13 @@ public final class ConnectionQuota {
     /** Delays the client's next basic.get while deliveries must wait. */
     public void afterGet() {
         if (holdsDeliveries()) {
-            connection.pause(ClientConnection.GETTING);
+            connection.pause(AmqpConnection.GETTING);
         }
     }
 
     private void resumeDeliveries() {
-        connection.unpause(ClientConnection.GETTING);
-        connection.channels().forEach(ClientChannel::resumeConsumers);
+        connection.unpause(AmqpConnection.GETTING);
+        connection.resumeConsumers();
     }
 
     /** Releases the connection's count and cancels its waits. */

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * connection's event loop.
  */
 public final class ConsumerFlow {
-    private final ClientChannel channel;
+    private final ChannelFlow channel;
     private final QueueType type;
     private final Supplier<Flow> ofQueue;
     private final Step delivery;
@@ -35,7 +35,7 @@ public final class ConsumerFlow {
      * @param delivery the step as which each delivery is counted
      */
     public ConsumerFlow(
-            ClientChannel channel, QueueType type, Supplier<Flow> ofQueue, Step delivery) {
+            ChannelFlow channel, QueueType type, Supplier<Flow> ofQueue, Step delivery) {
         this.channel = channel;
         this.type = type;
         this.ofQueue = ofQueue;
@@ -58,22 +58,23 @@ public final class ConsumerFlow {
     /**
      * Restarts {@link #millisSinceProgress}. The clock is read once per iteration, not per message.
      */
-    void progress() {
+    public void progress() {
         passOnLater();
         progressed = true;
     }
 
-    long millisSinceProgress() {
+    /** Returns the time since the last {@link #progress}. */
+    public long millisSinceProgress() {
         return progressed ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNanos() - progressNanos);
     }
 
     private long nowNanos() {
-        return channel.connection().loop().clock().nanoTime();
+        return channel.loop().clock().nanoTime();
     }
 
     private void passOnLater() {
         if ((delivered | acknowledged) == 0 && !progressed) {
-            channel.connection().loop().passOnLater(passOn);
+            channel.loop().passOnLater(passOn);
         }
     }
 
@@ -92,12 +93,12 @@ public final class ConsumerFlow {
 
     /** Counts a basic.get that found the queue empty. */
     public void findEmpty() {
-        add(channel.connection().loop().traffic(), Step.FOUND_EMPTY, 1);
+        add(channel.loop().traffic(), Step.FOUND_EMPTY, 1);
     }
 
     private void add(Traffic traffic, Step step, int messages) {
         if (messages > 0) {
-            channel.flow().add(step, messages);
+            channel.add(step, messages);
             ofQueue.get().add(step, messages);
             traffic.from(type).add(step, messages);
         }

@@ -53,11 +53,6 @@ public final class FrameWriter {
         Frames.writeHeartbeat(outbox.reserve(Frames.OVERHEAD));
     }
 
-    /** Writes raw bytes. */
-    void bytes(byte[] bytes) {
-        outbox.reserve(bytes.length).writeBytes(bytes);
-    }
-
     private void body(int number, ByteBuf body, int at, int length) {
         ByteBuf out = outbox.reserve(USUAL_BYTES);
         Frames.writeBodyStart(number, length, out);

@@ -17,7 +17,7 @@ public final class IncomingMemory {
     private ConnectionMemory.@Nullable Claim claim;
     private long allowanceBytes;
 
-    IncomingMemory(ConnectionMemory memory) {
+    public IncomingMemory(ConnectionMemory memory) {
         this.memory = memory;
     }
 
@@ -64,6 +64,13 @@ public final class IncomingMemory {
             taken.published();
         }
         return taken;
+    }
+
+    /** Reports that the message of {@linkplain #keep kept} memory needs no further frames. */
+    public static void published(Registration kept) {
+        if (kept instanceof ConnectionMemory.Claim claim) {
+            claim.published();
+        }
     }
 
     /** Releases what was not handed over. */

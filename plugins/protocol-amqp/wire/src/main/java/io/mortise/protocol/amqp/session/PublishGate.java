@@ -2,16 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.session;
 
-import io.mortise.protocol.amqp.codec.method.ConnectionBlocked;
-import io.mortise.protocol.amqp.codec.method.ConnectionUnblocked;
-
 /**
- * Applies backpressure to a publishing client by pausing reads. If the pause lasts, the client is
- * sent the reason (RabbitMQ's connection.blocked). Clients that only consume are not affected.
- * Confined to the connection's event loop.
+ * Applies backpressure to a publishing client. If it lasts, the client is sent the reason
+ * (RabbitMQ's connection.blocked). Clients that only consume are not affected. Confined to the
+ * connection's event loop.
  */
 public final class PublishGate {
-    private static final String CAPABILITY = "connection.blocked";
     private static final String LOW_ON_MEMORY = "low on memory";
     private static final String LOW_ON_DISK = "low on disk";
     private static final String OVER_QUOTA = "over the publish quota of the virtual host";
@@ -19,17 +15,16 @@ public final class PublishGate {
     /** The delay before connection.blocked is sent, so that short bursts are not reported. */
     private static final int PATIENCE_SECONDS = 2;
 
-    private final ClientConnection connection;
+    private final AmqpConnection connection;
     private boolean published;
     private boolean full;
     private boolean reserving;
     private boolean lowOnDisk;
     private boolean overQuota;
     private int secondsOverQuota;
-    private boolean told;
     private int secondsFull;
 
-    PublishGate(ClientConnection connection) {
+    PublishGate(AmqpConnection connection) {
         this.connection = connection;
     }
 
@@ -46,7 +41,7 @@ public final class PublishGate {
         if (!full && !connection.publisher().publishable()) {
             full = true;
             secondsFull = 0;
-            connection.pause(ClientConnection.PUBLISHING);
+            connection.holdPublishers();
         }
         if (published && connection.loop().isLowOnDisk()) {
             waitForDisk();
@@ -56,15 +51,15 @@ public final class PublishGate {
 
     void waitForDisk() {
         lowOnDisk = true;
-        connection.pause(ClientConnection.PUBLISHING);
-        sendBlocked(LOW_ON_DISK);
+        connection.holdPublishers();
+        connection.reportBlocked(LOW_ON_DISK);
     }
 
     /** Pauses reading until the tenant's publish rate has covered the client's messages. */
     void waitForQuota() {
         overQuota = true;
         secondsOverQuota = 0;
-        connection.pause(ClientConnection.PUBLISHING);
+        connection.holdPublishers();
     }
 
     void quotaAvailable() {
@@ -82,13 +77,13 @@ public final class PublishGate {
     void waitForMemory() {
         secondsFull = full ? secondsFull : 0;
         reserving = true;
-        connection.pause(ClientConnection.RESERVING);
+        connection.pause(AmqpConnection.RESERVING);
     }
 
     void memoryGranted() {
         reserving = false;
         open();
-        connection.unpause(ClientConnection.RESERVING);
+        connection.unpause(AmqpConnection.RESERVING);
     }
 
     /** Called when there is enough free disk space again. */
@@ -101,10 +96,10 @@ public final class PublishGate {
     /** Called once a second, to report a lasting pause to the client. */
     void tick() {
         if ((full || reserving) && ++secondsFull == PATIENCE_SECONDS) {
-            sendBlocked(LOW_ON_MEMORY);
+            connection.reportBlocked(LOW_ON_MEMORY);
         }
         if (overQuota && ++secondsOverQuota == PATIENCE_SECONDS) {
-            sendBlocked(OVER_QUOTA);
+            connection.reportBlocked(OVER_QUOTA);
         }
     }
 
@@ -112,17 +107,6 @@ public final class PublishGate {
         if (full || reserving || lowOnDisk || overQuota) {
             return;
         }
-        if (told && connection.isOpen()) {
-            connection.frames().method(0, new ConnectionUnblocked());
-        }
-        told = false;
-        connection.unpause(ClientConnection.PUBLISHING);
-    }
-
-    private void sendBlocked(String why) {
-        if (!told && connection.isOpen() && connection.isCapableOf(CAPABILITY)) {
-            told = true;
-            connection.frames().method(0, new ConnectionBlocked(why));
-        }
+        connection.releasePublishers();
     }
 }

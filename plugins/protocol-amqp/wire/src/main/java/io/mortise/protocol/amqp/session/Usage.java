@@ -87,7 +87,7 @@ public final class Usage {
      * @param what such as "a new channel"
      * @throws AmqpException with that code
      */
-    void admit(String what, ReplyCode code) {
+    public void admit(String what, ReplyCode code) {
         Refusal refusal = limited ? memory.admit(what) : null;
         if (refusal != null) {
             throw new AmqpException(code, refusal.message());

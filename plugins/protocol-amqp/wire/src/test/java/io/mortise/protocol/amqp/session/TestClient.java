@@ -59,7 +59,7 @@ public final class TestClient {
         connection.opened("/", publisher);
     }
 
-    private final class Ended implements ClientConnection.Events {
+    private final class Ended implements AmqpConnection.Events {
         @Override
         public void readable() {}
 

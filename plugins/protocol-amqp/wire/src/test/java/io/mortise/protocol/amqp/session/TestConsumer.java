@@ -25,7 +25,8 @@ public final class TestConsumer implements QueueConsumer, QueueListener {
     public static ChannelConsumer of(ClientChannel channel, String tag, boolean settles) {
         TestConsumer queue = new TestConsumer();
         ConsumerTerms terms = new ConsumerTerms(settles, 0, false, -1, FieldTable.EMPTY);
-        ConsumerFlow flow = new ConsumerFlow(channel, QueueType.CLASSIC, Flow::new, Step.DELIVERED);
+        ConsumerFlow flow =
+                new ConsumerFlow(channel.flow(), QueueType.CLASSIC, Flow::new, Step.DELIVERED);
         ChannelConsumer consumer =
                 new ChannelConsumer(tag, "queue of " + tag, terms, flow, () -> queue.ended++);
         consumer.attach(queue, queue);

@@ -1,0 +1,156 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.v10;
+
+import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.session.ConsumerState;
+import io.mortise.protocol.amqp.v10.message.ConditionException;
+import io.mortise.protocol.amqp.v10.message.DeliveryEncoder;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.queue.QueueDelivery;
+import io.mortise.spi.queue.Selector;
+import io.mortise.spi.transaction.Transaction;
+
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Consumes a queue. Sending spends credit and settling does not renew it, so the queue's prefetch
+ * follows the sum of both.
+ */
+final class ConsumerSource extends QueueReader {
+    private final QueueConsumer consumer;
+    private final boolean exclusive;
+    private int prefetch = 1;
+
+    ConsumerSource(
+            SendingLink link,
+            DeclaredQueue queue,
+            @Nullable Binding subscription,
+            @Nullable Selector selector,
+            int priority,
+            boolean exclusive) {
+        super(link, queue, subscription);
+        this.exclusive = exclusive;
+        checkRights();
+        join(exclusive);
+        var spec =
+                new ConsumerSpec(
+                        link.connection().executor(), prefetch, priority, !link.isPresettled());
+        try {
+            this.consumer =
+                    selector == null
+                            ? queue.queue().consumeReadable(spec, this, readable())
+                            : queue.queue().consumeSelected(spec, this, readable(), selector);
+        } catch (RefusedException e) {
+            queue.detach();
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean deliver(QueueDelivery delivery) {
+        boolean sent =
+                offer(delivery.stored(), DeliveryEncoder.Attempt.of(delivery), delivery.tag());
+        if (sent) {
+            countDelivery(delivery.redelivered());
+        }
+        return sent;
+    }
+
+    @Override
+    public void refresh() {
+        if (prefetch != window()) {
+            prefetch = window();
+            consumer.prefetch(prefetch);
+        }
+        super.refresh();
+    }
+
+    @Override
+    void resume() {
+        consumer.resume();
+    }
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return consumer.caughtUp();
+    }
+
+    @Override
+    public void settle(long tag, Outcome outcome) {
+        super.settle(tag, outcome);
+        switch (outcome) {
+            case Accepted _ -> {
+                statistics().acknowledge();
+                consumer.acknowledge(tag);
+            }
+            case Rejected _ -> consumer.reject(tag);
+            case Modified it when it.isUndeliverableHere() -> consumer.reject(tag);
+            case Modified it when it.isDeliveryFailed() -> consumer.fail(tag);
+            default -> consumer.giveBack(tag);
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> settled() {
+        return consumer.settled();
+    }
+
+    @Override
+    public void acknowledge(Transaction transaction, long tag) {
+        transaction.acknowledge(consumer, tag);
+    }
+
+    @Override
+    public void overdue(long tag) {
+        failLater(
+                new ConditionException(
+                        AmqpError.PRECONDITION_FAILED,
+                        "a delivery was not settled within the queue's consumer timeout of "
+                                + queue().settings().options().acknowledgeWithinMillis()
+                                + " ms"));
+    }
+
+    @Override
+    public ConsumerState describe() {
+        return describe(consumer.active(), exclusive);
+    }
+
+    @Override
+    public void stop() {
+        consumer.cancel();
+    }
+
+    /**
+     * Deletes an auto-delete queue after its last consumer, unless a withdrawn right has ended it
+     * and others can read the queue.
+     */
+    @Override
+    public void close() {
+        consumer.close();
+        Amqp10Connection connection = link().connection();
+        if (queue().detach() && queue().autoDelete() && (queue().owner() != null || !isRevoked())) {
+            connection.enteredHost().deleteAutomatically(queue(), true, connection.executor());
+        }
+    }
+
+    private boolean isRevoked() {
+        try {
+            checkRights();
+            return link().connection().isRevoked();
+        } catch (AmqpException _) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,243 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.v10;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.handler.Access;
+import io.mortise.protocol.amqp.handler.Names;
+import io.mortise.protocol.amqp.handler.Topology;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.VirtualHost;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.v10.message.ConditionException;
+import io.mortise.protocol.amqp.v10.message.FieldConversion;
+import io.mortise.protocol.amqp.v10.message.NodeAddress;
+import io.mortise.spi.queue.Selector;
+import io.netty.channel.EventLoop;
+
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
+import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Attaches a link to a topic through the queue that stands for its subscription. The queue's
+ * arguments hold the topic and the selector.
+ */
+final class JmsSubscription {
+    /** The argument with the topic's address. A queue without it is never replaced or deleted. */
+    private static final String TOPIC = "x-mortise-topic";
+
+    private static final String GLOBAL = "global";
+
+    private final SendingLink link;
+    private final Amqp10Connection connection;
+    private final Topology topology;
+    private final Source source;
+    private final boolean shared;
+    private final DeclaredQueue.Request wanted;
+    private final Binding binding;
+    private boolean created;
+
+    JmsSubscription(
+            SendingLink link, Source source, NodeAddress topic, @Nullable Selector selector) {
+        this.link = link;
+        this.connection = link.connection();
+        this.topology = link.services().topology();
+        this.source = source;
+        this.shared = FieldConversion.contains(source.getCapabilities(), "shared");
+        boolean durable =
+                source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
+        boolean named = durable || shared;
+        String name =
+                named
+                        ? queueName(
+                                link,
+                                durable,
+                                FieldConversion.contains(source.getCapabilities(), GLOBAL))
+                        : Names.random("jms.subscriber", link.services().context().random());
+        FieldTable arguments = FieldTable.of(Map.of(TOPIC, topic.path()));
+        this.wanted =
+                new DeclaredQueue.Request(
+                        name,
+                        durable,
+                        !durable,
+                        named ? null : connection,
+                        selector == null
+                                ? arguments
+                                : arguments.with(DeclaredQueue.SELECTOR, selector.text()));
+        this.binding = binding(topic, name);
+    }
+
+    /**
+     * The part of a link's name after {@code |} only distinguishes the consumers of a subscription.
+     */
+    private static String queueName(SendingLink link, boolean durable, boolean global) {
+        String client =
+                global
+                        ? ""
+                        : link.connection()
+                                .handshake()
+                                .containerId()
+                                .replace("%", "%25")
+                                .replace(".", "%2E");
+        return NodeAddress.checkName(
+                (durable ? "jms.durable." : "jms.shared.")
+                        + client
+                        + "."
+                        + link.name().split("\\|", 2)[0]);
+    }
+
+    private static Binding binding(NodeAddress topic, String queue) {
+        return new Binding(topic.exchange(), true, queue, topic.key(), FieldTable.EMPTY);
+    }
+
+    /** Checks that the client may read the topic of a subscription. */
+    static void checkTopic(Amqp10Connection connection, Binding binding) {
+        Access access = connection.services().access();
+        access.readExchange(connection, binding.source());
+        access.readKey(connection, connection.enteredHost(), binding);
+    }
+
+    /**
+     * Attaches a link without a source to its durable subscription. JMS clients then close it to
+     * unsubscribe.
+     */
+    static void reattach(SendingLink link, Attach request) {
+        Amqp10Connection connection = link.connection();
+        String name =
+                queueName(
+                        link,
+                        true,
+                        FieldConversion.contains(request.getDesiredCapabilities(), GLOBAL));
+        link.services().access().readQueue(connection, name);
+        DeclaredQueue queue = Topology.find(connection, connection.enteredHost(), name);
+        String topic = topicOf(queue);
+        Source source =
+                new Source()
+                        .setAddress(topic)
+                        .setDurable(TerminusDurability.UNSETTLED_STATE)
+                        .setExpiryPolicy(TerminusExpiryPolicy.NEVER)
+                        .setCapabilities(Symbol.valueOf("topic"));
+        link.open(
+                source,
+                new ConsumerSource(
+                        link,
+                        queue,
+                        binding(NodeAddress.parse(topic, NodeAddress.Kind.TOPIC), name),
+                        null,
+                        0,
+                        true));
+        unsubscribeAtClose(link, name);
+    }
+
+    private static String topicOf(DeclaredQueue queue) {
+        FieldValue topic = queue.arguments().get(TOPIC);
+        if (topic == null || queue.isStream()) {
+            throw new ConditionException(
+                    AmqpError.PRECONDITION_FAILED,
+                    "queue '" + queue.name() + "' exists, and is not a subscription");
+        }
+        return String.valueOf(topic.value());
+    }
+
+    private static void unsubscribeAtClose(SendingLink link, String name) {
+        link.atClose(
+                () -> link.services().topology().deleteQueue(link.connection(), name, true, false));
+    }
+
+    void attach(int priority) {
+        VirtualHost host = connection.enteredHost();
+        EventLoop loop = connection.executor();
+        link.services().access().readQueue(connection, wanted.name());
+        checkTopic(connection, binding);
+        if (host.table().exchange(binding.source()) == null) {
+            throw new ConditionException(
+                    AmqpError.NOT_FOUND,
+                    "no " + Names.of("exchange", binding.source(), host.name()));
+        }
+        CompletionStage<?> deletion = host.autoDeletions().ofQueue(wanted.name());
+        // The binding is added at each attach, because a crash may have followed the declaration.
+        CompletionStage<Void> ready =
+                (deletion == null ? Link.DONE : deletion)
+                        .thenComposeAsync(_ -> declare(), loop)
+                        .thenComposeAsync(
+                                _ ->
+                                        host.table().has(binding)
+                                                ? Link.DONE
+                                                : topology.bind(connection, binding),
+                                loop)
+                        .whenCompleteAsync(
+                                (_, failure) -> {
+                                    if (created
+                                            && !wanted.durable()
+                                            && (failure != null || !connection.isOpen())) {
+                                        TerminusResolver.deleteTemporary(
+                                                connection, wanted.name(), true);
+                                    }
+                                },
+                                loop);
+        link.await(
+                ready,
+                _ -> {
+                    link.open(
+                            source,
+                            new ConsumerSource(
+                                    link,
+                                    Topology.find(connection, host, wanted.name()),
+                                    binding,
+                                    null,
+                                    priority,
+                                    !shared));
+                    if (wanted.durable()) {
+                        unsubscribeAtClose(link, wanted.name());
+                    }
+                });
+    }
+
+    /**
+     * Creates the queue. An unused subscription to another topic or with another selector is
+     * replaced (JMS 2.0, 8.3.3).
+     */
+    private CompletionStage<?> declare() {
+        DeclaredQueue existing = connection.enteredHost().queue(wanted.name());
+        if (existing != null && isSame(existing)) {
+            return Link.DONE;
+        }
+        topology.checkBinding(connection, binding);
+        CompletionStage<?> vacant =
+                existing == null
+                        ? Link.DONE
+                        : topology.deleteQueue(connection, wanted.name(), true, false);
+        return vacant.thenComposeAsync(
+                        _ -> topology.declareQueue(connection, wanted, true), connection.executor())
+                .thenAccept(
+                        made -> {
+                            created = made.created();
+                            if (!isSame(made.queue())) {
+                                throw new ConditionException(
+                                        AmqpError.RESOURCE_LOCKED,
+                                        "subscription '"
+                                                + wanted.name()
+                                                + "' is in use for another topic");
+                            }
+                        });
+    }
+
+    private boolean isSame(DeclaredQueue queue) {
+        return topicOf(queue).equals(requireNonNull(wanted.arguments().get(TOPIC)).value())
+                && Objects.equals(
+                        queue.arguments().get(DeclaredQueue.SELECTOR),
+                        wanted.arguments().get(DeclaredQueue.SELECTOR));
+    }
+}

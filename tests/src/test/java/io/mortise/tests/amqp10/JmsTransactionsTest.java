@@ -1,0 +1,110 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.amqp10;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
+import jakarta.jms.TransactionRolledBackRuntimeException;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+
+/** Transacted sessions of Qpid JMS. */
+class JmsTransactionsTest extends Amqp10Fixture {
+    private JMSContext transacted() {
+        return jms(JMSContext.SESSION_TRANSACTED);
+    }
+
+    @Test
+    void aMoveTakesEffectAtTheCommit() throws Exception {
+        JMSContext plain = jms();
+        JMSContext mover = transacted();
+        Queue from = plain.createQueue("from");
+        Queue to = plain.createQueue("to");
+        Topic audit = plain.createTopic("audit.moves");
+        JMSConsumer auditor = plain.createConsumer(audit);
+        send(plain, from, "a", "b");
+        for (String text : drain(mover, from)) {
+            send(mover, to, text);
+            send(mover, audit, text);
+        }
+        assertThat(drain(plain, to)).isEmpty();
+        assertThat(drain(auditor)).isEmpty();
+        mover.commit();
+        mover.commit();
+        assertThat(drain(auditor)).containsExactly("a", "b");
+        restart();
+        assertThat(drain(jms(), from)).isEmpty();
+        assertThat(drain(jms(), to)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aRollbackDropsTheSendsAndRedeliversInOrder() throws Exception {
+        JMSContext context = transacted();
+        Queue queue = context.createQueue("rolled");
+        send(context, queue, "a", "b");
+        context.commit();
+        JMSConsumer consumer = context.createConsumer(queue);
+        consumer.receive(WAIT_MILLIS);
+        send(context, queue, "dropped");
+        context.rollback();
+        Message again = consumer.receive(WAIT_MILLIS);
+        assertThat(again.getBody(String.class)).isEqualTo("a");
+        assertThat(again.getIntProperty("JMSXDeliveryCount")).isEqualTo(2);
+        assertThat(consumer.receive(WAIT_MILLIS).getJMSRedelivered()).isFalse();
+        context.close();
+        assertThat(drain(jms(), queue)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aQueueThatFilledBeforeTheCommitRollsEverythingBack() throws Exception {
+        Queue bounded =
+                declare("bounded", Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        JMSContext plain = jms();
+        JMSContext context = jms(JMSContext.SESSION_TRANSACTED, "jms.forceSyncSend=true");
+        Queue work = plain.createQueue("work");
+        send(plain, work, "job");
+        assertThat(drain(context, work)).hasSize(1);
+        send(context, work, "result");
+        send(context, bounded, "result");
+        send(plain, bounded, "filler");
+        assertThatThrownBy(context::commit)
+                .isInstanceOf(TransactionRolledBackRuntimeException.class)
+                .hasMessageContaining("is full");
+        assertThat(drain(plain, work)).containsExactly("job");
+        assertThat(drain(plain, bounded)).containsExactly("filler");
+    }
+
+    @Test
+    void aRefusedSendFailsTheCommit() {
+        JMSContext context = transacted();
+        Queue queue = context.createQueue("partial");
+        send(context, queue, "dropped");
+        context.createProducer()
+                .setDeliveryDelay(3_600_000)
+                .send(context.createTopic("later"), "refused");
+        assertThatThrownBy(context::commit).hasMessageContaining("a delayed message to a topic");
+        context.createProducer().setDeliveryDelay(3_600_000).send(queue, "delayed");
+        send(context, queue, "next");
+        context.commit();
+        assertThat(drain(jms(), queue)).containsExactly("next");
+    }
+
+    @Test
+    void aTransactionOverItsLimitIsRolledBack() throws Exception {
+        JMSContext context = transacted();
+        Queue queue = context.createQueue("huge");
+        for (int i = 0; i < 33; i++) {
+            context.createProducer().send(queue, new byte[1 << 20]);
+        }
+        assertThatThrownBy(context::commit).hasMessageContaining("commit sooner");
+        assertThat(channel.messageCount("huge")).isZero();
+    }
+}

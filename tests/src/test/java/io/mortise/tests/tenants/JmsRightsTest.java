@@ -1,0 +1,115 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.tenants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSSecurityRuntimeException;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
+import jakarta.jms.TransactionRolledBackRuntimeException;
+
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Logins, rights and quotas of AMQP 1.0 clients. */
+class JmsRightsTest extends TenantFixture {
+    private static JMSContext jms(Account user, int mode, String options) {
+        return new JmsConnectionFactory(
+                        "amqp://127.0.0.1:"
+                                + broker.port("amqp")
+                                + "?jms.connectTimeout=60000"
+                                + options)
+                .createContext(user.name(), user.secret(), mode);
+    }
+
+    private static JMSContext jms(Account user) {
+        return jms(user, JMSContext.AUTO_ACKNOWLEDGE, "");
+    }
+
+    @Test
+    void aUserEntersOnlyItsOwnTenant() throws Exception {
+        Account one = tenant("one");
+        Account two = tenant("two");
+        assertThatThrownBy(() -> jms(new Account("unknown", "one")).start())
+                .isInstanceOf(JMSSecurityRuntimeException.class);
+        assertThatThrownBy(
+                        () ->
+                                jms(one, JMSContext.AUTO_ACKNOWLEDGE, "&amqp.vhost=vhost:two")
+                                        .start())
+                .hasMessageContaining("access to vhost 'two' refused");
+        try (JMSContext first = jms(one);
+                JMSContext second = jms(two)) {
+            Queue queue = first.createQueue("jobs");
+            first.createProducer().send(queue, "a");
+            assertThat(second.createConsumer(queue).receiveNoWait()).isNull();
+            assertThat(first.createConsumer(queue).receiveNoWait()).isNotNull();
+        }
+    }
+
+    @Test
+    void aUserWithoutRightsNeitherReadsNorChangesAnything() throws Exception {
+        try (JMSContext owner = jms(tenant("mill"));
+                JMSContext ann = jms(new Account("ann@mill", "mill").create(broker, "none"))) {
+            Topic topic = owner.createTopic("plant");
+            Queue queue = owner.createQueue("jms.durable..all");
+            owner.createSharedDurableConsumer(topic, "all").close();
+            owner.createProducer().send(topic, "kept");
+            List<ThrowingCallable> attempts =
+                    List.of(
+                            () -> ann.createProducer().send(queue, "x"),
+                            () -> ann.createProducer().send(topic, "x"),
+                            () -> ann.createConsumer(queue),
+                            () -> ann.createBrowser(queue).getEnumeration(),
+                            () -> ann.createConsumer(topic),
+                            () -> ann.createSharedDurableConsumer(topic, "all", "n = 1"),
+                            () -> ann.unsubscribe("all"),
+                            ann::createTemporaryQueue,
+                            ann::createTemporaryTopic);
+            assertThat(attempts)
+                    .allSatisfy(
+                            it ->
+                                    assertThatThrownBy(it)
+                                            .hasMessageContaining("amqp:unauthorized-access"));
+            command(0, "acl add --tenant mill --user ann@mill --operation read --resource all *");
+            assertThatThrownBy(() -> ann.unsubscribe("all"))
+                    .hasMessageContaining("configure access");
+            assertThat(
+                            owner.createSharedDurableConsumer(topic, "all")
+                                    .receiveBodyNoWait(String.class))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aDeniedTopicEndsItsSubscriberAndFailsAnOpenTransaction() throws Exception {
+        try (JMSContext owner = jms(tenant("yard"));
+                JMSContext ann =
+                        jms(
+                                new Account("ann@yard", "yard").create(broker, "operator"),
+                                JMSContext.SESSION_TRANSACTED,
+                                "&jms.forceSyncSend=true");
+                JMSContext reader = ann.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            Topic topic = owner.createTopic("secret");
+            JMSConsumer subscriber = reader.createSharedDurableConsumer(topic, "watch");
+            JMSConsumer wide = reader.createConsumer(reader.createTopic("#"));
+            ann.createProducer().send(topic, "uncommitted");
+            command(0, "acl add --deny --tenant yard --user ann@yard --resource topic secret");
+            owner.createProducer().send(topic, "kept");
+            assertThatThrownBy(ann::commit)
+                    .isInstanceOf(TransactionRolledBackRuntimeException.class);
+            assertThatThrownBy(() -> subscriber.receive(60_000))
+                    .hasStackTraceContaining("amqp:unauthorized-access");
+            assertThat(wide.receiveNoWait()).isNull();
+            JMSConsumer other = owner.createSharedDurableConsumer(topic, "watch");
+            assertThat(other.receiveBodyNoWait(String.class)).isEqualTo("kept");
+            assertThat(other.receiveNoWait()).isNull();
+        }
+    }
+}

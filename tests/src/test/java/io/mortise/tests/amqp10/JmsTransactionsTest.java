@@ -10,7 +10,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
-import jakarta.jms.TransactionRolledBackRuntimeException;
+import jakarta.jms.TransactionRolledBackException;
 
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +76,7 @@ class JmsTransactionsTest extends Amqp10Fixture {
         send(context, bounded, "result");
         send(plain, bounded, "filler");
         assertThatThrownBy(context::commit)
-                .isInstanceOf(TransactionRolledBackRuntimeException.class)
+                .hasCauseInstanceOf(TransactionRolledBackException.class)
                 .hasMessageContaining("is full");
         assertThat(drain(plain, work)).containsExactly("job");
         assertThat(drain(plain, bounded)).containsExactly("filler");

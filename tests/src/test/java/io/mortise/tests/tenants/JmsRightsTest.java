@@ -10,7 +10,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
-import jakarta.jms.TransactionRolledBackRuntimeException;
+import jakarta.jms.TransactionRolledBackException;
 
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -20,16 +20,16 @@ import java.util.List;
 
 /** Logins, rights and quotas of AMQP 1.0 clients. */
 class JmsRightsTest extends TenantFixture {
-    private static JMSContext jms(Account user, int mode, String options) {
+    private JmsConnectionFactory factory(String options) {
         return new JmsConnectionFactory(
-                        "amqp://127.0.0.1:"
-                                + broker.port("amqp")
-                                + "?jms.connectTimeout=60000"
-                                + options)
-                .createContext(user.name(), user.secret(), mode);
+                "amqp://127.0.0.1:" + broker.port("amqp") + "?jms.connectTimeout=60000" + options);
     }
 
-    private static JMSContext jms(Account user) {
+    private JMSContext jms(Account user, int mode, String options) {
+        return factory(options).createContext(user.name(), user.secret(), mode);
+    }
+
+    private JMSContext jms(Account user) {
         return jms(user, JMSContext.AUTO_ACKNOWLEDGE, "");
     }
 
@@ -37,7 +37,7 @@ class JmsRightsTest extends TenantFixture {
     void aUserEntersOnlyItsOwnTenant() throws Exception {
         Account one = tenant("one");
         Account two = tenant("two");
-        assertThatThrownBy(() -> jms(new Account("unknown", "one")).start())
+        assertThatThrownBy(() -> factory("").createContext(one.name(), "wrong").start())
                 .isInstanceOf(JMSSecurityRuntimeException.class);
         assertThatThrownBy(
                         () ->
@@ -103,7 +103,7 @@ class JmsRightsTest extends TenantFixture {
             command(0, "acl add --deny --tenant yard --user ann@yard --resource topic secret");
             owner.createProducer().send(topic, "kept");
             assertThatThrownBy(ann::commit)
-                    .isInstanceOf(TransactionRolledBackRuntimeException.class);
+                    .hasCauseInstanceOf(TransactionRolledBackException.class);
             assertThatThrownBy(() -> subscriber.receive(60_000))
                     .hasStackTraceContaining("amqp:unauthorized-access");
             assertThat(wide.receiveNoWait()).isNull();

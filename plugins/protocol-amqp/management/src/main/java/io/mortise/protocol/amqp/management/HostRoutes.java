@@ -224,7 +224,7 @@ final class HostRoutes {
                 .gather(
                         (it, _) -> {
                             if (it.virtualHost().equals(name)) {
-                                it.close(why, null);
+                                it.close(why);
                             }
                         });
     }

@@ -125,7 +125,8 @@ final class TransactionCoordinator implements ReceivingLink.Receiver {
                     request,
                     new ConditionException(
                             TransactionErrors.TRANSACTION_ROLLBACK,
-                            "the transaction was rolled back: " + cause.getMessage()));
+                            "the transaction was rolled back: "
+                                    + ConditionException.of(cause).getMessage()));
         } else { // Clients take a rejection for a rollback, and would repeat a transaction that may
             // have committed.
             link.connection()

@@ -96,9 +96,7 @@ public final class ReceivedMessage {
             previous = position;
             int valueStart = in.getReadOffset();
             codec.skip(in);
-            if (in.getReadOffset() <= valueStart) {
-                throw malformed("a section has a negative size");
-            }
+
             if (repeatable || type == AmqpValue.class) {
                 locateBody(type, start, valueStart);
             } else {

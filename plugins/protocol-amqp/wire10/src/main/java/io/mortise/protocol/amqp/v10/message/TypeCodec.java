@@ -26,7 +26,7 @@ import java.time.Instant;
  * throws a {@link ConditionException}.
  */
 public final class TypeCodec {
-    private static final int MAX_DEPTH = 32;
+
     private static final int SCRATCH_BYTES = 4096;
 
     private final Decoder decoder;
@@ -38,7 +38,7 @@ public final class TypeCodec {
 
     private TypeCodec(Decoder decoder, Encoder encoder) {
         this.decoder = decoder;
-        this.decoding = decoder.newDecoderState().setDepthLimit(MAX_DEPTH);
+        this.decoding = decoder.newDecoderState().setDepthLimit(EncodingScanner.MAX_DEPTH);
         this.encoder = encoder;
         this.encoding = encoder.newEncoderState();
     }
@@ -61,6 +61,7 @@ public final class TypeCodec {
     /** Reads one value. A timestamp is an {@link Instant}, but a Long inside another value. */
     public @Nullable Object read(ProtonBuffer in) {
         try {
+            EncodingScanner.check(in, in.getReadOffset());
             boolean timestamp = in.getByte(in.getReadOffset()) == EncodingCodes.TIMESTAMP;
             Object value = decoder.readObject(in, decoding);
             return timestamp ? Instant.ofEpochMilli((Long) value) : value;
@@ -72,6 +73,9 @@ public final class TypeCodec {
     /** Reads the descriptor of a described value, and returns the value's class. */
     Class<?> readDescriptor(ProtonBuffer in) {
         try {
+            if (in.getByte(in.getReadOffset()) == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
+                EncodingScanner.check(in, in.getReadOffset() + 1);
+            }
             return decoder.readNextTypeDecoder(in, decoding).getTypeClass();
         } catch (RuntimeException e) {
             throw malformed(e);
@@ -81,7 +85,7 @@ public final class TypeCodec {
     /** Skips one value without decoding its elements. */
     void skip(ProtonBuffer in) {
         try {
-            decoder.readNextTypeDecoder(in, decoding).skipValue(in, decoding);
+            in.setReadOffset(EncodingScanner.end(in, in.getReadOffset()));
         } catch (RuntimeException e) {
             throw malformed(e);
         }

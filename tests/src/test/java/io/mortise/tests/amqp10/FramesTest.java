@@ -57,7 +57,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Flow control, outcomes and refusals, frame by frame. */
-class WireTest extends Amqp10Fixture {
+class FramesTest extends Amqp10Fixture {
     private static final int OUT = 0;
     private static final int IN = 1;
     private static final int OTHER = 2;

@@ -164,6 +164,10 @@
         <hivemq-client.version>1.3.0</hivemq-client.version>
         <protonj2.version>1.5.0</protonj2.version>
         <qpid-jms.version>2.10.0</qpid-jms.version>
+        <qpid-jms-javax.version>1.16.0</qpid-jms-javax.version>
+        <jms-api-javax.version>2.0.3</jms-api-javax.version>
+        <joram-tests.version>1.0</joram-tests.version>
+        <rabbitmq-amqp10-client.version>1.7.0</rabbitmq-amqp10-client.version>
         <spring-jms.version>7.0.11</spring-jms.version>
         <spring-rabbit.version>4.1.3</spring-rabbit.version>
         <openapi-diff.version>2.1.7</openapi-diff.version>
@@ -1176,6 +1180,16 @@
                 <groupId>org.springframework</groupId>
                 <artifactId>spring-jms</artifactId>
                 <version>${spring-jms.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.rabbitmq.client</groupId>
+                <artifactId>amqp-client</artifactId>
+                <version>${rabbitmq-amqp10-client.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fusesource.joram-jms-tests</groupId>
+                <artifactId>joram-jms-tests</artifactId>
+                <version>${joram-tests.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.openapitools.openapidiff</groupId>

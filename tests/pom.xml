@@ -345,6 +345,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>com.rabbitmq.client</groupId>
+            <artifactId>amqp-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.fusesource.joram-jms-tests</groupId>
+            <artifactId>joram-jms-tests</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>io.swagger.parser.v3</groupId>
             <artifactId>swagger-parser-v3</artifactId>
             <scope>test</scope>
@@ -554,6 +564,28 @@
                                 </artifactItem>
                             </artifactItems>
                             <outputDirectory>${project.build.directory}/streams-rocksdb</outputDirectory>
+                            <stripVersion>true</stripVersion>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- The Joram suite runs in a process of its own, with a client for javax.jms. -->
+                        <id>javax-jms-client</id>
+                        <phase>process-test-resources</phase>
+                        <goals><goal>copy</goal></goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.qpid</groupId>
+                                    <artifactId>qpid-jms-client</artifactId>
+                                    <version>${qpid-jms-javax.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>jakarta.jms</groupId>
+                                    <artifactId>jakarta.jms-api</artifactId>
+                                    <version>${jms-api-javax.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                            <outputDirectory>${project.build.directory}/javax-jms</outputDirectory>
                             <stripVersion>true</stripVersion>
                         </configuration>
                     </execution>

@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -69,9 +70,7 @@ record ManagementCall(Amqp10Connection connection, String method, String uri, Ma
                     done(topology.deleteExchange(connection, name(segment), false));
             case "POST /bindings" -> done(topology.bind(connection, binding()));
             case "DELETE /bindings/*" -> done(topology.unbind(connection, binding(segment, ";")));
-            case "GET /bindings?" ->
-                    CompletableFuture.completedFuture(
-                            listBindings(binding(parts[1].replace("+", "%20"), "&")));
+            case "GET /bindings?" -> CompletableFuture.completedFuture(listBindings(parts[1]));
             default -> throw ConditionException.notImplemented(method + " " + uri);
         };
     }
@@ -229,26 +228,34 @@ record ManagementCall(Amqp10Connection connection, String method, String uri, Ma
         }
     }
 
-    private Response listBindings(Binding like) {
+    /**
+     * Answers a query. A plus sign is a space, as in a form. If that matches nothing, it stands for
+     * itself, because RabbitMQ's Java client does not encode it.
+     */
+    private Response listBindings(String query) {
+        List<Map<String, Object>> rows = rows(binding(query.replace("+", "%20"), "&"));
+        return new Response(
+                200, rows.isEmpty() && query.contains("+") ? rows(binding(query, "&")) : rows);
+    }
+
+    private List<Map<String, Object>> rows(Binding like) {
         connection.services().topology().checkBinding(connection, like);
         Collection<Binding> candidates =
                 like.toQueue()
                         ? host().table().bindingsTo(like.destination())
                         : host().table().bindings();
-        return new Response(
-                200,
-                candidates.stream()
-                        .filter(
-                                it ->
-                                        like.equals(
-                                                new Binding(
-                                                        it.source(),
-                                                        it.toQueue(),
-                                                        it.destination(),
-                                                        it.routingKey(),
-                                                        like.arguments())))
-                        .map(ManagementCall::row)
-                        .toList());
+        return candidates.stream()
+                .filter(
+                        it ->
+                                like.equals(
+                                        new Binding(
+                                                it.source(),
+                                                it.toQueue(),
+                                                it.destination(),
+                                                it.routingKey(),
+                                                like.arguments())))
+                .map(ManagementCall::row)
+                .toList();
     }
 
     private static Map<String, Object> row(Binding binding) {

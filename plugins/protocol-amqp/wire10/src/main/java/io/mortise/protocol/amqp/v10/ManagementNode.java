@@ -108,9 +108,12 @@ final class ManagementNode implements MessageSource {
      */
     private void refuse(Properties request, ConditionException error) {
         String text = String.valueOf(error.getMessage());
-        if (error.condition().equals(AmqpError.UNAUTHORIZED_ACCESS)) {
+        if (text.endsWith("contains reserved prefix 'amq.*'")) {
+            respond(request, new ManagementCall.Response(403, text));
+        } else if (error.condition().equals(AmqpError.UNAUTHORIZED_ACCESS)) {
             link.session().fail(error);
-        } else if (error.condition().equals(AmqpError.NOT_FOUND)) {
+        } else if (error.condition().equals(AmqpError.NOT_FOUND)
+                && !"/bindings".equals(request.getTo())) {
             respond(request, new ManagementCall.Response(404, text));
         } else {
             respond(

@@ -44,7 +44,7 @@ final class WireClient implements AutoCloseable {
     /** Begins just below the point at which serial numbers wrap around. */
     private int nextId = FIRST_ID;
 
-    private int receivedTransfers;
+    private int nextIncomingId;
     private int window = Integer.MAX_VALUE;
     private byte[] payload = new byte[0];
 
@@ -77,7 +77,7 @@ final class WireClient implements AutoCloseable {
         readFrame();
         assertThat(in.readNBytes(8)).isEqualTo(header(0));
         expect(Open.class);
-        expect(Begin.class);
+        nextIncomingId = (int) expect(Begin.class).getNextOutgoingId();
         return this;
     }
 
@@ -158,7 +158,7 @@ final class WireClient implements AutoCloseable {
     Flow window(int frames) {
         window = frames;
         return new Flow()
-                .setNextIncomingId(receivedTransfers)
+                .setNextIncomingId(Integer.toUnsignedLong(nextIncomingId))
                 .setIncomingWindow(window)
                 .setNextOutgoingId(Integer.toUnsignedLong(nextId))
                 .setOutgoingWindow(Integer.MAX_VALUE);
@@ -199,7 +199,7 @@ final class WireClient implements AutoCloseable {
         ProtonBuffer body = ProtonByteArrayBufferAllocator.wrapped(frame);
         Object performative = decode(body);
         payload = Arrays.copyOfRange(frame, body.getReadOffset(), frame.length);
-        receivedTransfers += performative instanceof Transfer ? 1 : 0;
+        nextIncomingId += performative instanceof Transfer ? 1 : 0;
         if (performative instanceof Flow && type != Flow.class) {
             return expect(type);
         }

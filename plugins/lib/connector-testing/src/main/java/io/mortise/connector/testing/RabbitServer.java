@@ -13,12 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A single node of Debian's RabbitMQ on loopback, with its own folder, ports and port mapper. It
- * starts with the user guest and no queues. Not thread-safe.
+ * A single node of RabbitMQ on loopback, with its own folder, ports and port mapper. It starts with
+ * the user guest and no queues. Not thread-safe.
  */
 public final class RabbitServer implements AutoCloseable {
-    private static final Path PROGRAMS = Path.of("/usr/lib/rabbitmq/bin");
+    private static final Path DEBIAN_PROGRAMS = Path.of("/usr/lib/rabbitmq/bin");
 
+    private final Path programs;
     private final Path folder;
     private final int port = FreePorts.next();
     private final int mapperPort = FreePorts.next();
@@ -27,12 +28,17 @@ public final class RabbitServer implements AutoCloseable {
     private ServerProcess node;
 
     /**
-     * Starts the node, which takes several seconds.
+     * Starts a node of Debian's RabbitMQ, which takes several seconds.
      *
      * @param configuration additional lines for rabbitmq.conf
      */
     public RabbitServer(String... configuration) throws IOException, InterruptedException {
-        TestTools.file(PROGRAMS);
+        this(DEBIAN_PROGRAMS, configuration);
+    }
+
+    private RabbitServer(Path programs, String... configuration)
+            throws IOException, InterruptedException {
+        this.programs = TestTools.file(programs);
         folder = Files.createTempDirectory("mortise-rabbitmq");
         Files.writeString(folder.resolve("plugins"), "[].\n");
         Files.writeString(
@@ -48,14 +54,20 @@ public final class RabbitServer implements AutoCloseable {
         }
     }
 
+    /** Starts a node of RabbitMQ 4 from conda-forge. */
+    public static RabbitServer version4() throws IOException, InterruptedException {
+        return new RabbitServer(TestTools.servers().resolve("rabbitmq-server/bin"));
+    }
+
     private ServerProcess launch() throws IOException, InterruptedException {
-        return ServerProcess.start(folder, port, command(PROGRAMS + "/rabbitmq-server"));
+        return ServerProcess.start(folder, port, command(programs + "/rabbitmq-server"));
     }
 
     private List<String> command(String program) {
         return List.of(
                 "env",
                 "HOME=" + folder,
+                "PATH=" + programs + ":" + System.getenv("PATH"),
                 "ERL_EPMD_ADDRESS=127.0.0.1",
                 "ERL_EPMD_PORT=" + mapperPort,
                 "ERL_FLAGS=+S 1 +sbwt none -kernel inet_dist_use_interface {127,0,0,1}",
@@ -92,7 +104,7 @@ public final class RabbitServer implements AutoCloseable {
      * @throws IOException if the command fails
      */
     public String control(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(command(PROGRAMS + "/rabbitmqctl"));
+        List<String> command = new ArrayList<>(command(programs + "/rabbitmqctl"));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** A real server that a test starts on loopback. {@link TestTools} finds its program. */
 public final class ServerProcess implements AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(180);
     private static final long LOOK_MILLIS = 20;
     private static final int LOG_SHOWN = 4_000;
 

@@ -21,7 +21,7 @@ const SECTIONS = {
     "docs/migrating-",
     "docs/embedding",
   ],
-  Protocols: ["docs/mapping", "plugins/protocol-", "docs/delayed-messages", "docs/kafka/", "docs/conformance/"],
+  Protocols: ["docs/mapping", "plugins/protocol-", "docs/jms", "docs/delayed-messages", "docs/kafka/", "docs/conformance/"],
   Connectors: ["docs/connectors/README", "docs/connectors/"],
   Operate: [
     "docs/administration.md",

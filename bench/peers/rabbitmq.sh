@@ -33,7 +33,7 @@ POM
 case ${1:-} in
     start)
         dir=$2 port=$3 cpu=${4:-}
-        bin=$(ls -d /usr/lib/rabbitmq/bin/rabbitmq-server 2> /dev/null) || { echo "RabbitMQ is missing: apt-get install rabbitmq-server" >&2; exit 2; }
+        bin=$(ls -d "${RABBITMQ_PROGRAM:-/usr/lib/rabbitmq/bin/rabbitmq-server}" 2> /dev/null) || { echo "RabbitMQ is missing: apt-get install rabbitmq-server" >&2; exit 2; }
         mkdir -p "$dir"/{data,log,home}
         printf 'listeners.tcp.1 = 127.0.0.1:%s\nlog.file.level = error\n' "$port" > "$dir/rabbitmq.conf"
         first=${RABBITMQ_FIRST_PORT:-$port}

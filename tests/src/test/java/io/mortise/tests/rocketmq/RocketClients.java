@@ -167,7 +167,7 @@ public final class RocketClients implements AutoCloseable {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         }
 
-        MessageExt next() throws InterruptedException {
+        public MessageExt next() throws InterruptedException {
             return Objects.requireNonNull(messages.poll(60, TimeUnit.SECONDS), "no message came");
         }
 

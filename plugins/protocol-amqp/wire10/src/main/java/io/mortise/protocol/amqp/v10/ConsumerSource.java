@@ -31,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 final class ConsumerSource extends QueueReader {
     private final QueueConsumer consumer;
     private final boolean exclusive;
+
+    /** Begins at 1, because a consumer that is attached with 0 is not counted. */
     private int prefetch = 1;
 
     ConsumerSource(
@@ -56,6 +58,7 @@ final class ConsumerSource extends QueueReader {
             queue.detach();
             throw e;
         }
+        limitTo(0);
     }
 
     @Override
@@ -70,11 +73,21 @@ final class ConsumerSource extends QueueReader {
 
     @Override
     public void refresh() {
-        if (prefetch != window()) {
-            prefetch = window();
-            consumer.prefetch(prefetch);
-        }
+        limitTo(link().unsettled());
         super.refresh();
+    }
+
+    /**
+     * Keeps the queue from offering more than the credit, because later messages could overtake a
+     * declined one.
+     */
+    private void limitTo(int unsettled) {
+        long credit = link().credit();
+        int wanted = credit == 0 ? 0 : Math.clamp(credit + unsettled, 1, ConsumerSpec.UNLIMITED);
+        if (prefetch != wanted) {
+            prefetch = wanted;
+            consumer.prefetch(wanted);
+        }
     }
 
     @Override
@@ -90,6 +103,7 @@ final class ConsumerSource extends QueueReader {
     @Override
     public void settle(long tag, Outcome outcome) {
         super.settle(tag, outcome);
+        limitTo(link().unsettled() - 1);
         switch (outcome) {
             case Accepted _ -> {
                 statistics().acknowledge();

@@ -158,7 +158,7 @@ abstract class QueueReader implements MessageSource, QueueListener {
     }
 
     /** Returns the number of messages that the client has or has asked for. */
-    final int window() {
+    private int window() {
         return Math.clamp(link.credit() + link.unsettled(), 1, ConsumerSpec.UNLIMITED - 1);
     }
 

@@ -1,0 +1,7 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/** Tests of the sessions of AMQP 1.0. */
+@NullMarked
+package io.mortise.protocol.amqp.v10;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,59 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.amqp10;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.ForwardingFileLayer;
+import io.mortise.tests.cluster.SingleNode;
+
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.messaging.Target;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Open;
+import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A publisher is held back without stopping the consumers of its connection. */
+class BackpressureTest extends Amqp10Fixture {
+    private static final long PLENTY = 1L << 30;
+
+    private final AtomicLong usableBytes = new AtomicLong(PLENTY);
+
+    @Override
+    EmbeddedBroker.Builder configure(EmbeddedBroker.Builder builder) {
+        return super.configure(builder)
+                .aroundLogs(
+                        (_, files) ->
+                                new ForwardingFileLayer(files) {
+                                    @Override
+                                    public long usableBytes() {
+                                        return usableBytes.get();
+                                    }
+                                });
+    }
+
+    @Test
+    @SingleNode("A member's disk is full where a single node's is only low")
+    void aLowDiskClosesTheWindowUntilThereIsRoom() throws Exception {
+        declare("work", Map.of());
+        WireClient client = closeLater(new WireClient(broker.port("amqp"))).open(new Open());
+        client.attach(WireClient.sender(0, new Target().setAddress("work")));
+        client.attach(WireClient.receiver(1, new Source().setAddress("work")));
+        usableBytes.set(100 << 20);
+        do {
+            Thread.sleep(20);
+            client.publish(0, new AmqpValue<>("job"));
+            client.send(client.window(10).setEcho(true));
+        } while (client.expect(Flow.class).getIncomingWindow() > 0);
+        client.send(client.credit(1, 0, 1));
+        assertThat(client.expect(Transfer.class).getHandle()).isOne();
+        usableBytes.set(PLENTY);
+        assertThat(client.expect(Flow.class).getIncomingWindow()).isPositive();
+    }
+}

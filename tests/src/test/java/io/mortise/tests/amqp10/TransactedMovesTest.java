@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -75,9 +77,10 @@ class TransactedMovesTest {
     void failoversLoseAndDoubleNothing() throws Exception {
         try (var cluster =
                 new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 4000").start()) {
-            cluster.awaitInSync();
+            var ports = new ArrayList<>(cluster.ports(BrokerProcess::amqpPort));
+            Collections.swap(ports, 0, cluster.awaitInSync()); // Passive nodes listen later.
             run(
-                    cluster.ports(BrokerProcess::amqpPort),
+                    ports,
                     DEEP ? 5 : 1,
                     () -> {
                         int active = cluster.awaitInSync();

@@ -97,11 +97,7 @@ final class Amqp10Connection extends AmqpConnection {
         return services.hosts().of(principal().tenant());
     }
 
-    /**
-     * Returns true for Qpid JMS, which reports each message that its application has seen before it
-     * closes a consumer.
-     */
-    boolean settlesSeenMessages() {
+    boolean isQpidJms() {
         FieldValue product = properties().get("product");
         return product != null && "QpidJMS".equals(product.value());
     }

@@ -67,6 +67,7 @@ final class ConsumerSource extends QueueReader {
                 offer(delivery.stored(), DeliveryEncoder.Attempt.of(delivery), delivery.tag());
         if (sent) {
             countDelivery(delivery.redelivered());
+            limitTo(link().unsettled());
         }
         return sent;
     }

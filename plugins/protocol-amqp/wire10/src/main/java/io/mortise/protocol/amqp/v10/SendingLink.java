@@ -276,11 +276,10 @@ final class SendingLink extends Link {
         if (unsettled.isEmpty()) {
             source.close();
         }
-        // Messages that were only prefetched must not use up a queue's delivery limit.
+        // Qpid JMS has settled each message that its application saw. The others were only
+        // prefetched, and must not use up a queue's delivery limit.
         Outcome outcome =
-                orderly && connection().settlesSeenMessages()
-                        ? Released.getInstance()
-                        : SentDelivery.FAILED;
+                orderly && connection().isQpidJms() ? Released.getInstance() : SentDelivery.FAILED;
         for (SentDelivery delivery : List.copyOf(unsettled)) {
             if (!delivery.isInTransaction()) {
                 delivery.finish(

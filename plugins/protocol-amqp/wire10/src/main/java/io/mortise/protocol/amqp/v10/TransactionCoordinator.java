@@ -121,12 +121,15 @@ final class TransactionCoordinator implements ReceivingLink.Receiver {
         } else if (cause instanceof ConditionException
                 || cause instanceof AmqpException
                 || cause instanceof RefusedException) {
+            ConditionException error = ConditionException.of(cause);
+            // Qpid JMS reports the standard condition as "in doubt", and any other as a rollback.
             link.reject(
                     request,
                     new ConditionException(
-                            TransactionErrors.TRANSACTION_ROLLBACK,
-                            "the transaction was rolled back: "
-                                    + ConditionException.of(cause).getMessage()));
+                            link.connection().isQpidJms()
+                                    ? error.condition()
+                                    : TransactionErrors.TRANSACTION_ROLLBACK,
+                            "the transaction was rolled back: " + error.getMessage()));
         } else { // Clients take a rejection for a rollback, and would repeat a transaction that may
             // have committed.
             link.connection()

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Which rules it takes to see into clients and queues, and to change them and groups. */
@@ -98,6 +99,21 @@ class RightsTest {
         api.call(closer, 404, "DELETE", "/clients/any", "");
         api.call(closer, 404, "DELETE", "/sessions/pump?tenant=other", "");
         api.call(closer, 200, "DELETE", "/sessions/pump", "");
+    }
+
+    @Test
+    void listsCheckTheNameThatAQueuesClientsUse() {
+        String allowed = api.user("by-name", "describe queue $marked", "describe topic *");
+        String other = api.user("by-escape", "describe queue %$marked", "describe topic *");
+        for (String list :
+                List.of("/queues", "/topics/amq.default/flow", "/topics/amq.default/consumers")) {
+            assertThat(api.call(allowed, 200, "GET", list, "").findValuesAsText("name"))
+                    .as(list)
+                    .containsExactly("%$marked");
+            assertThat(api.call(other, 200, "GET", list, "").findValuesAsText("name"))
+                    .as(list)
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -59,6 +59,16 @@ record AdministeredQueue(
                 .toList();
     }
 
+    /**
+     * Returns true if the caller may describe the queue. Rules use the name that its clients use.
+     */
+    static boolean isVisible(AdminCall call, NamedQueue queue, RunningProtocols protocols) {
+        return call.allows(
+                Operation.DESCRIBE,
+                ResourceType.QUEUE,
+                described(queue, protocols).description.name());
+    }
+
     static boolean isListed(NamedQueue queue) {
         return !(queue instanceof TopicQueue) && !isInternal(queue.spec().name());
     }

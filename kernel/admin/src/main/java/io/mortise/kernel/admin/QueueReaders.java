@@ -7,8 +7,6 @@ import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueCounts;
-import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +37,7 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
             String key = "queue/" + name;
             if (page.wants(key)
                     && page.matches(name)
-                    && call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
+                    && AdministeredQueue.isVisible(call, queue, protocols)) {
                 Reader reader = reader(queue, topic);
                 if (reader != null) {
                     page.offer(key, reader);

@@ -16,7 +16,6 @@ import io.mortise.spi.protocol.ProtocolConsumers;
 import io.mortise.spi.protocol.ProtocolConsumers.ConsumerInfo;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +185,7 @@ public final class QueueRoutes {
             String key = order.key(queue, name);
             if (page.wants(key)
                     && page.matches(name)
-                    && call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
+                    && AdministeredQueue.isVisible(call, queue, protocols)) {
                 page.offer(key, queue);
             }
         }

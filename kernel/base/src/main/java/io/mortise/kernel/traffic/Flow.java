@@ -5,6 +5,7 @@ package io.mortise.kernel.traffic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.TenantId;
 
@@ -76,14 +77,13 @@ final class Flow {
         return requireNonNull(meter);
     }
 
-    /** Returns the name of the topic, or null for a {@code $} address, which has none. */
+    /** Returns the name of the topic, or null for a reserved address, which has none. */
     @Nullable String topic() {
-        if (length > 0 && topic[0] == '$') {
+        String level = new String(topic, 0, length, UTF_8);
+        if (AddressMapping.isReserved(level)) {
             return null;
         }
-        return TopicNames.legal(topic, 0, length)
-                ? new String(topic, 0, length, UTF_8)
-                : TopicNames.CATCH_ALL;
+        return TopicNames.legal(topic, 0, length) ? level : TopicNames.CATCH_ALL;
     }
 
     TrafficReport.ClientUse use() {

@@ -81,6 +81,13 @@ class TrafficRecorderTest {
     }
 
     @Test
+    void countsStoredDollarAddressesInTheCatchAllTopic() {
+        client(1, "acme").delivered(Address.of("$aws/things/a"), 7);
+
+        assertThat(report().topics()).map(TopicUse::topic).containsExactly("mqtt");
+    }
+
+    @Test
     void boundsTheTopicsOfAnInterval() {
         ConnectionMeter client = client(1, "acme");
         for (int i = 0; i <= TrafficRecorder.MAX_ENTRIES; i++) {

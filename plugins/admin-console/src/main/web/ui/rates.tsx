@@ -16,10 +16,11 @@ export const RATE_COLUMNS: Column<Rated>[] = [
   ["Out/s", (it) => rate(it.rates.messagesOut), "number", "messagesOut"],
 ];
 
-/** The change of a backlog per second. */
-export const GROWTH_COLUMN: Column<Rated> = [
+/** The change of a backlog per second. A stream has no backlog. */
+export const GROWTH_COLUMN: Column<Rated & { streamTopic?: string | null }> = [
   "Growth/s",
-  ({ rates }) => {
+  ({ rates, streamTopic }) => {
+    if (streamTopic) return "–";
     const growth = rates.messagesIn - rates.messagesOut;
     return Math.abs(growth) < 0.05 ? "0" : (growth > 0 ? "+" : "−") + rate(Math.abs(growth));
   },

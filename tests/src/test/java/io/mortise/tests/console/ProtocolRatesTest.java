@@ -22,12 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * The rates count the clients of RocketMQ and NATS. {@link LoadPagesTest} has the other protocols.
+ * The rates count the clients of RocketMQ and NATS, AMQP streams and recovered queues. {@link
+ * LoadPagesTest} has the other protocols.
  */
 @Tag("system")
 @Timeout(400)
@@ -78,6 +80,62 @@ class ProtocolRatesTest {
                         });
             }
         }
+    }
+
+    @Test
+    void aStreamHasTheRatesOfItsTopic(@TempDir Path folder) throws Exception {
+        try (var broker = new BrokerProcess(folder).start();
+                var clients = new RealClients(broker)) {
+            var api = new AdminClient(broker);
+            var channel = clients.amqp("reader");
+            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+            channel.basicQos(1_000);
+            channel.basicConsume("log", false, (_, _) -> {}, _ -> {});
+            Await.until(
+                    "the rates of the stream",
+                    () -> {
+                        sendToQueue(api, "log");
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                        JsonNode rates = api.call("GET", "/queues/log").path("rates");
+                        JsonNode flow = api.call("GET", "/topics/amq.queue.log/flow");
+                        return rates.path("messagesIn").asDouble() > 0
+                                && rates.path("messagesOut").asDouble() > 0
+                                && flow.at("/readers/0/rate").asDouble() > 0;
+                    });
+        }
+    }
+
+    @Test
+    void aRestartDoesNotCountABacklogAsNewMessages(@TempDir Path folder) throws Exception {
+        try (var broker = new BrokerProcess(folder).start()) {
+            var api = new AdminClient(broker);
+            api.call("PUT", "/topology/queues", Map.of("name", "jobs"));
+            for (int i = 0; i < 5; i++) {
+                sendToQueue(api, "jobs");
+            }
+            broker.stop();
+            broker.start();
+            sendToQueue(api, "jobs");
+
+            Await.until(
+                    "a sample of the whole backlog",
+                    () -> {
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                        return api.call("GET", "/queues/jobs/history")
+                                .findValuesAsText("size")
+                                .contains("6");
+                    });
+            String labels = "{queue=\"jobs\",tenant=\"default\"}";
+            assertThat(api.metric("mortise_queue_in_messages_total" + labels)).isOne();
+            assertThat(api.metric("mortise_queue_out_messages_total" + labels)).isZero();
+        }
+    }
+
+    private static void sendToQueue(AdminClient api, String queue) {
+        api.call(
+                "POST",
+                "/exchanges/amq.default/publish",
+                Map.of("routingKey", queue, "value", "x"));
     }
 
     /** Sends until the flow shows the protocol's clients, and then compares the totals. */

@@ -3,7 +3,7 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
-import io.mortise.kernel.load.LoadBoard;
+import io.mortise.kernel.load.Load;
 import io.mortise.kernel.load.Rates;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -36,7 +36,7 @@ public final class QueueRoutes {
     private final Topics topics;
     private final MessageBrowser browser;
     private final RunningProtocols protocols;
-    private final LoadBoard load;
+    private final Load load;
 
     /**
      * The queues being replayed. Two concurrent replays of a queue would send every message twice.
@@ -48,7 +48,7 @@ public final class QueueRoutes {
             Topics topics,
             MessageBrowser browser,
             RunningProtocols protocols,
-            LoadBoard load) {
+            Load load) {
         this.load = load;
         this.queues = queues;
         this.topics = topics;
@@ -63,7 +63,7 @@ public final class QueueRoutes {
             Topics topics,
             MessageBrowser browser,
             RunningProtocols protocols,
-            LoadBoard load) {
+            Load load) {
         var routes = new QueueRoutes(queues, topics, browser, protocols, load);
         Right judged = Right.CHECKED_BY_HANDLER;
         router.route("GET", "/queues", judged, routes::list);
@@ -84,11 +84,33 @@ public final class QueueRoutes {
     private Object history(AdminCall call) {
         return Map.of(
                 "samples",
-                load.history(call.tenant(), queue(call, Operation.DESCRIBE).queue().spec().name()));
+                load.queues()
+                        .history(
+                                call.tenant(),
+                                queue(call, Operation.DESCRIBE).queue().spec().name()));
     }
 
+    /**
+     * Returns the rates of a queue. A stream has those of its topic, because its queue is unused.
+     */
     private Rates rates(NamedQueue queue) {
-        return load.rates(queue.spec().tenant(), queue.spec().name());
+        TenantId tenant = queue.spec().tenant();
+        String topic = streamTopic(queue);
+        if (topic == null) {
+            return load.queues().rates(tenant, queue.spec().name());
+        }
+        Rates rates = load.topics().rates(tenant, topic);
+        return new Rates(rates.messagesIn(), 0, rates.messagesOut(), 0);
+    }
+
+    /** Returns the change of the backlog per second. A stream has no backlog. */
+    private double growth(NamedQueue queue) {
+        Rates rates = load.queues().rates(queue.spec().tenant(), queue.spec().name());
+        return rates.messagesIn() - rates.messagesOut();
+    }
+
+    private @Nullable String streamTopic(NamedQueue queue) {
+        return protocols.topicOfQueue(queue.spec().tenant(), queue.spec().name());
     }
 
     private AdministeredQueue queue(AdminCall call, Operation operation) {
@@ -179,7 +201,7 @@ public final class QueueRoutes {
                                 "backlog",
                                 it -> (double) it.estimatedBacklog(),
                                 "growth",
-                                it -> rates(it).messagesIn() - rates(it).messagesOut()));
+                                this::growth));
         for (NamedQueue queue : AdministeredQueue.all(queues, call.tenant())) {
             String name = queue.spec().name();
             String key = order.key(queue, name);
@@ -199,7 +221,7 @@ public final class QueueRoutes {
 
     private Map<String, Object> row(NamedQueue queue, QueueCounts counts) {
         TenantId tenant = queue.spec().tenant();
-        String streamTopic = protocols.topicOfQueue(tenant, queue.spec().name());
+        String streamTopic = streamTopic(queue);
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", queue.spec().name());
         row.put("durable", queue.spec().durable());

@@ -116,7 +116,11 @@ public final class TopicFlowRoutes {
                 switch (reader.kind()) {
                     case "group" ->
                             load.groupsByTopic().of(topic.tenant(), reader.name(), topic.name());
-                    case "queue" -> load.queues().rates(topic.tenant(), reader.name());
+                    // A queue without a backlog is the stream that this topic stores.
+                    case "queue" ->
+                            reader.backlog() == null
+                                    ? load.topics().rates(topic.tenant(), topic.name())
+                                    : load.queues().rates(topic.tenant(), reader.name());
                     default ->
                             load.connectorsByTopic()
                                     .of(topic.tenant(), reader.name(), topic.name());

@@ -380,7 +380,7 @@ final class ActiveServices {
         ClientSupervisor supervisor = openSupervision(admin, services);
         replayed.thenRun(() -> serveBrokerNodes.accept(supervisor));
         GroupRoutes.add(admin, protocols, topics, load);
-        QueueRoutes.add(admin, queues, topics, browser, protocols, load.queues());
+        QueueRoutes.add(admin, queues, topics, browser, protocols, load);
         int loops = options.config().eventLoops();
 
         var accessControl =

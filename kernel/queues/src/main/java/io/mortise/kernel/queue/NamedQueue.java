@@ -538,8 +538,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      * without waiting. Must not be called concurrently.
      */
     public Volume takeVolume() {
-        long arrivals = reader.state().estimatedArrivals();
-        long removals = arrivals - estimatedBacklog();
+        long counted = reader.state().estimatedArrivals();
+        long removals = counted - estimatedBacklog();
+        // The counts are not read atomically, so their difference can decrease.
+        long arrivals = Math.max(sampledArrivals, counted - reader.state().estimatedRecovered());
         var volume =
                 new Volume(
                         arrivals - sampledArrivals, 0, Math.max(0, removals - sampledRemovals), 0);

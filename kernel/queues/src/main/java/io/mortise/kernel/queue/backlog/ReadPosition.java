@@ -48,6 +48,9 @@ public final class ReadPosition {
      */
     private long first;
 
+    /** The {@link #end(Partition)} of the partition when catching up began. */
+    private long recoveredEnd;
+
     ReadPosition(QueueState queue, PartitionState from, long first) {
         this.queue = queue;
         this.first = first;
@@ -67,6 +70,7 @@ public final class ReadPosition {
         looked = Math.max(from, 0);
         var position = new LogPosition(looked, within);
         if (looked < opened.committed() || position.inTransaction()) {
+            recoveredEnd = end(opened.partition());
             behind = new CatchUpReader(queue.owner(), opened, position, 0);
         }
     }
@@ -78,6 +82,13 @@ public final class ReadPosition {
     public void detach(Feed left, RecordView record) {
         behind = CatchUpReader.leaving(queue.owner(), left, record.position(), 0);
         heldStamp = record.orderStamp();
+    }
+
+    /**
+     * Returns true if a record that catching up reads is from before the last start or failover.
+     */
+    public boolean isRecovered(long offset) {
+        return offset < recoveredEnd;
     }
 
     /** Returns true while catching up waits for the disk. */

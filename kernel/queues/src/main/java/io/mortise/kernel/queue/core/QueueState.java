@@ -321,6 +321,12 @@ public final class QueueState {
         return known == null ? 0 : known.messages();
     }
 
+    /** Returns a recent value of {@link ArrivalStats#recovered}. May be called on any thread. */
+    public long estimatedRecovered() {
+        ArrivalStats known = intake;
+        return known == null ? 0 : known.recovered();
+    }
+
     public Dispatcher dispatcher() {
         Dispatcher known = dispatcher;
         if (known == null) {

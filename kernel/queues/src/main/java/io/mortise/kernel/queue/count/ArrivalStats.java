@@ -11,6 +11,7 @@ import io.mortise.kernel.delivery.message.RecordView;
  */
 public final class ArrivalStats {
     private long messages;
+    private long recovered;
     private long bytes;
     private long sampleBytes = -1;
     private long newestMillis = -1;
@@ -20,6 +21,16 @@ public final class ArrivalStats {
         messages++;
         bytes += record.payloadBytes();
         newestMillis = record.startMillis();
+    }
+
+    /** Notes that a counted message was stored before the last start or failover. */
+    public void countRecovered() {
+        recovered++;
+    }
+
+    /** Returns how many of the {@link #messages} were stored before the last start or failover. */
+    public long recovered() {
+        return recovered;
     }
 
     /** Samples the size of a message, for use until a new message is counted. */

@@ -323,6 +323,9 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
                 return Outcome.WAIT;
             }
             state.intake().count(record);
+            if (backlog.progress().isRecovered(record.offset())) {
+                state.intake().countRecovered();
+            }
             backlog.active().arrive(record, false);
         }
         return Outcome.DONE;

@@ -54,7 +54,8 @@ async function addPair(noun, name, value) {
 
 async function openQueue(queue) {
   await open("queues");
-  await row(queue).getByRole("link").click();
+  await link(queue).click();
+  await main.getByRole("heading", { name: queue, exact: true }).waitFor();
 }
 
 export async function declareAndBind(queue) {

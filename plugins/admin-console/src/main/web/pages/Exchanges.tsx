@@ -10,7 +10,7 @@ import { useStore } from "../store";
 import { visible } from "../text/visible";
 import { openDialog } from "../ui/dialogs";
 import { Badge, Empty, Note, Page, Tabs } from "../ui/layout";
-import { NamedValues, NameLink } from "../ui/Name";
+import { NamedValues, OptionalNameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
 import {
@@ -119,7 +119,7 @@ export function Exchanges() {
   );
 }
 
-const queueLink = (name: string) => <NameLink section="queues" name={brokersQueueName(name)} />;
+const queueLink = (name: string) => <OptionalNameLink to={href("queues", brokersQueueName(name))} name={name} />;
 
 export function Bindings() {
   const exchange = useStore(route).query.get("exchange");

@@ -61,7 +61,7 @@ export function Queues() {
             (it) => (
               <>
                 <a href={href("queues", it.name)}>
-                  <Text value={it.name} />
+                  <Text value={clientsQueueName(it.name)} />
                 </a>{" "}
                 {!it.durable && <Badge>transient</Badge>}
                 {it.sharedSubscription && <Badge>shared subscription</Badge>}
@@ -108,7 +108,7 @@ export function Queue({ name }: { name: string }) {
       <>
         The messages that are ready in{" "}
         <b>
-          <Text value={name} />
+          <Text value={clientsQueueName(name)} />
         </b>
         , now {count(loaded.data!.ready)}, are removed without being delivered.
       </>,
@@ -140,7 +140,7 @@ export function Queue({ name }: { name: string }) {
     </>
   );
   return (
-    <Page title={name} parent={["Queues", "queues"]} actions={actions}>
+    <Page title={clientsQueueName(name)} parent={["Queues", "queues"]} actions={actions}>
       <Await loaded={loaded}>
         {(queue) => (
           <>
@@ -219,7 +219,7 @@ function Replay({ queue }: { queue: string }) {
       <p>
         Dead letters leave{" "}
         <b>
-          <Text value={queue} />
+          <Text value={clientsQueueName(queue)} />
         </b>{" "}
         and go back to the queue in which they died.
       </p>

@@ -3,6 +3,7 @@
 
 import { changes, path } from "../api/client";
 import { useResource } from "../api/hooks";
+import { clientsQueueName } from "../api/topology";
 import { href } from "../route";
 import { count } from "../text/format";
 import { Await, Card, Empty, Protocol } from "../ui/layout";
@@ -24,6 +25,8 @@ interface Answer {
   waitingSessions: string[];
 }
 
+export const readerName = ({ kind, name }: Reader) => (kind === "queue" ? clientsQueueName(name) : name);
+
 export function readerAddress({ kind, name, protocol, id }: Reader): string {
   if (kind === "group") return `${href("groups", name)}?protocol=${encodeURIComponent(protocol!)}`;
   if (kind === "connector") return href("connectors", name);
@@ -44,7 +47,7 @@ export function TopicConsumers({ topic }: { topic: string }) {
               rows={consumers}
               empty={<Empty title="No group, queue or connected subscriber reads this topic" />}
               columns={[
-                ["Name", (it) => <OptionalNameLink to={readerAddress(it)} name={it.name} />, "name"],
+                ["Name", (it) => <OptionalNameLink to={readerAddress(it)} name={readerName(it)} />, "name"],
                 ["Kind", (it) => it.kind],
                 ["Protocol", (it) => it.protocol && <Protocol id={it.protocol} />, "minor"],
                 ["Connected", (it) => count(it.consumers), "number minor"],

@@ -11,7 +11,7 @@ import { Await, Card, Protocol } from "../ui/layout";
 import { clientAt, NameLink, OptionalNameLink } from "../ui/Name";
 import { History, NoProgress } from "../ui/rates";
 import { Text } from "../ui/Text";
-import { type Reader, readerAddress } from "./TopicConsumers";
+import { type Reader, readerAddress, readerName } from "./TopicConsumers";
 import "./TopicFlow.css";
 
 interface Flow {
@@ -104,7 +104,7 @@ function Picture({ topic, flow }: { topic: TopicRow; flow: Flow }) {
       <Node key={readerAddress(it)} perSecond={it.rate} protocol={it.protocol}>
         <span>
           <a href={readerAddress(it)}>
-            <Text value={it.name} most={60} />
+            <Text value={readerName(it)} most={60} />
           </a>{" "}
           <NoProgress consumers={it.consumers} backlog={it.backlog} out={it.rate} />
         </span>

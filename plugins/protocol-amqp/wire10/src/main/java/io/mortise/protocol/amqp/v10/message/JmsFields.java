@@ -39,7 +39,8 @@ final class JmsFields {
         values.put("JMSXGroupID", sent.getGroupId());
         values.put("JMSXUserID", message.userId());
         if (sent.hasGroupSequence()) {
-            values.put("JMSXGroupSeq", (int) sent.getGroupSequence());
+            int signedSequence = (int) sent.getGroupSequence();
+            values.put("JMSXGroupSeq", signedSequence);
         }
         message.applicationProperties().forEach((name, value) -> put(values, name, value));
         return values.toHeader();

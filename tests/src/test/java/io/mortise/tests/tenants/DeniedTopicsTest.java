@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import apache.rocketmq.v2.Code;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
@@ -450,6 +451,54 @@ class DeniedTopicsTest extends TenantFixture {
             command(0, "acl add --tenant band --user bob@band --operation read " + topic);
             assertThat(fetchFirst(bob, topic)).isEqualTo("text of news");
             reader.createChannel().queueBind("tap", "amq.topic", key);
+        }
+    }
+
+    @Test
+    void aDeniedTopicIsNotWrittenThroughCopiesOrDeadLetters() throws Exception {
+        Account boss = tenant("forge");
+        Account eve = new Account("eve@forge", "forge").create(broker, "operator");
+        command(0, "acl add --deny --tenant forge --user eve@forge --operation write secret");
+        try (Connection owner = boss.amqp(broker);
+                Connection writer = eve.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("all", true, false, false, Map.of());
+            channel.queueBind("all", "amq.topic", "#");
+            channel.exchangeBind("amq.topic", "amq.fanout", "");
+            for (String exchange : List.of("amq.topic", "amq.fanout")) {
+                assertThatThrownBy(
+                                () ->
+                                        publish(
+                                                writer.createChannel(),
+                                                exchange,
+                                                "secret.a",
+                                                "denied"))
+                        .hasMessageContaining("may not write to secret/a");
+                publish(writer.createChannel(), exchange, "orders.a", "allowed");
+            }
+            Channel copying = writer.createChannel();
+            copying.confirmSelect();
+            channel.queueBind("all", "amq.topic", "secret.#");
+            copying.basicPublish(
+                    "amq.topic",
+                    "orders.a",
+                    new AMQP.BasicProperties.Builder()
+                            .headers(Map.of("CC", List.of("secret.b")))
+                            .build(),
+                    new byte[1]);
+            assertThatThrownBy(() -> copying.waitForConfirmsOrDie(60_000))
+                    .hasMessageContaining("may not write to secret/b");
+            assertThatThrownBy(
+                            () ->
+                                    writer.createChannel()
+                                            .queueDeclare(
+                                                    "letters",
+                                                    true,
+                                                    false,
+                                                    false,
+                                                    Map.of("x-dead-letter-exchange", "amq.topic")))
+                    .hasStackTraceContaining("is denied to write a topic");
+            assertThat(drain(channel, "all")).containsExactly("allowed", "allowed");
         }
     }
 }

@@ -48,6 +48,8 @@ import java.util.function.Predicate;
  *     immediately
  * @param refusing the full queues that the message was routed to and that do not receive it
  * @param toQuorum whether the message was routed to a quorum queue
+ * @param copiesOfTopic whether {@code amq.topic} routed the message to a place other than its
+ *     topic, for which the broker checks no rule
  * @param origin the exchange and routing key, encoded as in the log
  * @param exchangeCounts the counters of the exchange
  */
@@ -62,6 +64,7 @@ public record Targets(
         List<String> mortal,
         List<DeclaredQueue> refusing,
         boolean toQuorum,
+        boolean copiesOfTopic,
         byte[] origin,
         ExchangeCounts exchangeCounts) {
 
@@ -95,6 +98,12 @@ public record Targets(
                 mortal.add(name);
             }
         }
+        boolean copiesOfTopic =
+                route.viaAmqTopic()
+                        && !(addresses.isEmpty()
+                                && delayed.isEmpty()
+                                && bounded.isEmpty()
+                                && route.remembering().isEmpty());
         if (shared != null && isRead) {
             boolean delays = exchange.type() == ExchangeType.DELAYED_MESSAGE;
             (delays ? delayed : addresses).add(0, shared);
@@ -109,6 +118,7 @@ public record Targets(
                 List.copyOf(mortal),
                 List.of(),
                 toQuorum,
+                copiesOfTopic,
                 InboundMapping.origin(exchange.name(), key),
                 host.table().counts(exchange.name()));
     }
@@ -149,6 +159,7 @@ public record Targets(
                 mortal,
                 full,
                 toQuorum,
+                copiesOfTopic,
                 origin,
                 exchangeCounts);
     }
@@ -185,6 +196,7 @@ public record Targets(
                 mortal.stream().filter(it -> !excluded.contains(it)).toList(),
                 refusing,
                 toQuorum,
+                copiesOfTopic,
                 origin,
                 exchangeCounts);
     }

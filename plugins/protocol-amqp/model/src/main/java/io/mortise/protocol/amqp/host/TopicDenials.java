@@ -79,7 +79,25 @@ public final class TopicDenials {
      * @param exchange the value of the argument or policy key, or null if it is not set
      */
     public @Nullable String refusalOfDeadLetters(@Nullable Object exchange) {
-        if (!Exchange.AMQ_TOPIC.equals(exchange) || denials(TopicDenials::mayReachAQueue) == null) {
+        String refusal = refusalOfReading(exchange);
+        if (refusal != null
+                || !Exchange.AMQ_TOPIC.equals(exchange)
+                || denials(Operation.WRITE, TopicDenials::mayReachAQueue) == null) {
+            return refusal;
+        }
+        return "user '%s' is denied to write a topic, which dead letters to exchange '%s' could reach"
+                .formatted(user.name(), exchange);
+    }
+
+    /** Returns true if a rule denies the user to write an address. This compiles the rules. */
+    public boolean denyWriting(String address) {
+        Predicate<String> test = denials(Operation.WRITE, _ -> true);
+        return test != null && test.test(address);
+    }
+
+    private @Nullable String refusalOfReading(@Nullable Object exchange) {
+        if (!Exchange.AMQ_TOPIC.equals(exchange)
+                || denials(Operation.READ, TopicDenials::mayReachAQueue) == null) {
             return null;
         }
         return "user '%s' is denied to read a topic, whose messages could be dead-lettered to exchange '%s' under another key"
@@ -95,7 +113,7 @@ public final class TopicDenials {
         List<String> words = Words.of(binding.routingKey());
         boolean wildcards = words.contains("*") || words.contains("#");
         return deadLetters != null && binding.source().equals(Exchange.AMQ_TOPIC) && wildcards
-                ? refusalOfDeadLetters(deadLetters.exchange())
+                ? refusalOfReading(deadLetters.exchange())
                 : null;
     }
 
@@ -107,11 +125,12 @@ public final class TopicDenials {
                 : !pattern.startsWith("$");
     }
 
-    private @Nullable Predicate<String> denials(Predicate<AccessRule> counted) {
+    private @Nullable Predicate<String> denials(
+            Operation operation, Predicate<AccessRule> counted) {
         return security.denials(
                 user,
                 host,
-                Operation.READ,
+                operation,
                 ResourceType.TOPIC,
                 rule -> !SharedTopicRules.isTranslated(rule) && counted.test(rule));
     }
@@ -120,7 +139,7 @@ public final class TopicDenials {
         long now = security.version();
         if (now != version) {
             version = now;
-            denied = denials(_ -> true);
+            denied = denials(Operation.READ, _ -> true);
         }
         return denied;
     }

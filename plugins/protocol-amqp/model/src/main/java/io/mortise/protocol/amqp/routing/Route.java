@@ -14,11 +14,16 @@ import java.util.Set;
  *     filter; one append reaches all of these, while every other queue needs its own
  * @param delayed the target queues that hold the message back for its delay
  * @param remembering the exchanges that keep the message for queues that are bound later
+ * @param viaAmqTopic whether the message passed {@code amq.topic}, where its keys name topics
  */
 public record Route(
-        Set<String> queues, Set<String> byFilter, Set<String> delayed, List<String> remembering) {
+        Set<String> queues,
+        Set<String> byFilter,
+        Set<String> delayed,
+        List<String> remembering,
+        boolean viaAmqTopic) {
     /** The route of a message that reaches no queue. */
-    public static final Route NOWHERE = new Route(Set.of(), Set.of(), Set.of(), List.of());
+    public static final Route NOWHERE = new Route(Set.of(), Set.of(), Set.of(), List.of(), false);
 
     /** Returns a copy of this route that does not reach a queue. */
     public Route without(String queue) {
@@ -26,7 +31,8 @@ public record Route(
                 without(queues, queue),
                 without(byFilter, queue),
                 without(delayed, queue),
-                remembering);
+                remembering,
+                viaAmqTopic);
     }
 
     private static Set<String> without(Set<String> names, String name) {

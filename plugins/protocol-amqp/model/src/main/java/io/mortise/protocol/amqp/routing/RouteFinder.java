@@ -50,7 +50,8 @@ final class RouteFinder {
         }
         return queues.isEmpty() && remembering.isEmpty()
                 ? Route.NOWHERE
-                : new Route(queues, byFilter, delayed, remembering);
+                : new Route(
+                        queues, byFilter, delayed, remembering, seen.contains(Exchange.AMQ_TOPIC));
     }
 
     private void enter(String exchange, boolean delays) {

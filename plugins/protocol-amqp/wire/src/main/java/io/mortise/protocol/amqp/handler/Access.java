@@ -8,9 +8,11 @@ import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
+import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
@@ -113,6 +115,35 @@ public final class Access {
     /** Like {@link #deadLetterTo}, for the messages that a new binding adds to a queue. */
     void feed(AmqpConnection client, Binding binding, DeclaredQueue queue) {
         refuseIf(denials(client).refusalOfBinding(binding, queue));
+    }
+
+    /**
+     * Checks the topics of a message that {@code amq.topic} copies to queues. The key of a direct
+     * publish needs the right to its topic. Any other key needs none, but a denial wins.
+     *
+     * @param direct whether the first key is that of a publish to {@code amq.topic}
+     */
+    void writeTopics(AmqpConnection client, List<String> keys, boolean direct) {
+        for (int i = 0; i < keys.size(); i++) {
+            String address = Addresses.shared(Words.of(keys.get(i)));
+            if (!security.allowed(
+                            client.principal(),
+                            client.host(),
+                            Operation.WRITE,
+                            ResourceType.TOPIC,
+                            address)
+                    && ((direct && i == 0) || denials(client).denyWriting(address))) {
+                security.refused(
+                        client.principal(),
+                        client.host(),
+                        Operation.WRITE,
+                        ResourceType.TOPIC,
+                        address);
+                throw new AmqpException(
+                        ReplyCode.ACCESS_REFUSED,
+                        "user '" + client.principal().name() + "' may not write to " + address);
+            }
+        }
     }
 
     private static void refuseIf(@Nullable String refusal) {

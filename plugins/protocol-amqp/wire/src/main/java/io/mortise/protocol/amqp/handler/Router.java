@@ -88,6 +88,9 @@ public final class Router {
         RoutingKeys keys = givenKeys == null ? RoutingKeys.of(key, headers) : givenKeys;
         access.writeKeys(client, host, exchange, keys.all());
         Targets targets = Targets.find(host, exchange, keys, properties);
+        if (targets.copiesOfTopic()) {
+            access.writeTopics(client, keys.all(), targets.chosen());
+        }
         if (headers.isEmpty() && host.table().isDecidedByKey(exchangeName)) {
             known[slot] =
                     new Known(

@@ -56,6 +56,10 @@
         </dependency>
         <dependency>
             <groupId>org.apache.qpid</groupId>
+            <artifactId>protonj2</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.qpid</groupId>
             <artifactId>qpid-jms-client</artifactId>
             <exclusions>
                 <exclusion>

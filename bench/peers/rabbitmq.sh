@@ -43,7 +43,8 @@ case ${1:-} in
         (umask 077 && echo benchmark > "$dir/home/.erlang.cookie")
         export HOME=$dir/home RABBITMQ_NODENAME="bench$port@localhost" RABBITMQ_CONFIG_FILE=$dir/rabbitmq.conf RABBITMQ_MNESIA_BASE=$dir/data \
             RABBITMQ_LOG_BASE=$dir/log RABBITMQ_ENABLED_PLUGINS_FILE=$dir/plugins RABBITMQ_DIST_PORT=$((port + 1)) ERL_EPMD_PORT=$((first + 2)) \
-            RABBITMQ_PID_FILE=$dir/pid RABBITMQ_NODE_PORT=$port
+            RABBITMQ_PID_FILE=$dir/pid RABBITMQ_NODE_PORT=$port ERL_EPMD_ADDRESS=127.0.0.1 \
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}'
         ${cpu:+taskset -c "$cpu"} "$bin" > "$dir/out" 2>&1 &
         for _ in $(seq 600); do
             (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null && [ -s "$dir/pid" ] && exit 0

@@ -1,7 +1,7 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Qpid JMS over AMQP 1.0, beside RabbitMQ 4 and Apache Artemis. All brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
+# AMQP 1.0 and JMS beside RabbitMQ 4 and Apache Artemis. All brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
 source "$root/bench/suites/amqp.sh"
 servers=${MORTISE_TEST_SERVERS:-$HOME/.cache/mortise-test-servers}
 artemis_port=28672
@@ -28,14 +28,15 @@ XML
     done
 }
 
-jms_flow() { # BROKER MESSAGES_PER_TRANSACTION WARMUP_SECONDS
+jms_flow() { # BROKER CLIENT WARMUP_SECONDS
     local -A targets=([mortise]="--port=$amqp_port --pid=$pid --queue=jms" [rabbitmq]="--port=$peer_port --pid=$peer --queue=/queues/jms"
         [artemis]="--port=$artemis_port --pid=$artemis --queue=jms")
-    # shellcheck disable=SC2086 # a target is three options
-    loader -XX:TieredStopAtLevel=1 io.mortise.bench.JmsFlow ${targets[$1]} "--transaction=$2" "--warmup=$3" "--seconds=$seconds"
+    local -A clients=([pipelined]=Amqp10Flow [jms]="JmsFlow --transaction=0" [transacted]="JmsFlow --transaction=100")
+    # shellcheck disable=SC2086 # a client and a target are several words
+    loader -XX:TieredStopAtLevel=1 io.mortise.bench.${clients[$2]} ${targets[$1]} "--warmup=$3" "--seconds=$seconds"
 }
 
-jms_pairs() { # LOAD PEER MESSAGES_PER_TRANSACTION
+jms_pairs() { # LOAD PEER CLIENT
     local i side figures
     for i in $(seq "$runs"); do
         for side in $(sides_in_turn "$i"); do
@@ -54,15 +55,16 @@ jms() {
     start_rabbitmq
     start_artemis
     amqp-declare-queue -u "amqp://127.0.0.1:$peer_port" -d -q jms > /dev/null
-    for broker in mortise artemis; do jms_flow $broker 0 $((2 * first)) >&2; done
-    jms_pairs "beside RabbitMQ" rabbitmq 0
-    jms_pairs "beside Artemis" artemis 0
-    for broker in mortise artemis; do jms_flow $broker 100 "$first" >&2; done
-    jms_pairs "transactions of 100, beside Artemis" artemis 100
-    heading "AMQP 1.0" "Beside RabbitMQ 4.2 with a classic queue, and Apache Artemis 2.57 with its NIO journal and a buffer timeout of 0.2 ms. A producer and a consumer of Qpid JMS exchange persistent messages of 1 KB, with up to 1 000 unconfirmed. Mortise and Artemis force them to disk. A run lasts $seconds s."
+    for broker in mortise artemis; do jms_flow $broker pipelined $((2 * first)) >&2; done
+    jms_pairs "pipelined, beside RabbitMQ" rabbitmq pipelined
+    jms_pairs "pipelined, beside Artemis" artemis pipelined
+    for broker in mortise artemis; do jms_flow $broker transacted "$first" >&2; done
+    jms_pairs "Qpid JMS, transactions of 100, beside Artemis" artemis transacted
+    jms_pairs "Qpid JMS, beside RabbitMQ" rabbitmq jms
+    heading "AMQP 1.0" "Beside RabbitMQ 4.2 with a classic queue, and Apache Artemis 2.57 with its NIO journal and a buffer timeout of 0.2 ms. A producer and a consumer exchange persistent messages of 1 KB, with up to 1 000 unconfirmed, and each is acknowledged. The pipelined client writes many frames at once; Qpid JMS writes each by itself, and limits the rate. Mortise and Artemis force them to disk. A run lasts $seconds s."
     compare peer 'rate:messages/s:more|cpu_us:CPU, µs:less'
     figures=$(measure mortise $((2 * first)) confirmed 1 1024)
-    printf '\nThe same load in AMQP 0-9-1, by PerfTest, costs Mortise %s µs.\n' "$(value "$figures" cpu_us)"
+    printf '\nThe pipelined load in AMQP 0-9-1, by PerfTest, costs Mortise %s µs.\n' "$(value "$figures" cpu_us)"
     kill_pid "$artemis"
     kill_pid "$pid"
     stop_rabbitmq

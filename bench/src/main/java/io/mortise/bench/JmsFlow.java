@@ -12,7 +12,6 @@ import jakarta.jms.Session;
 
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -55,20 +54,12 @@ public final class JmsFlow implements CompletionListener {
             var flow =
                     new JmsFlow(
                             sender, receiver, options.text("queue"), options.number("transaction"));
-            flow.run(options.number("warmup"));
-            double cpuBefore = ProcessUsage.cpuSeconds(options.text("pid"));
-            long startNanos = System.nanoTime();
-            double messages = (double) flow.run(options.number("seconds"));
-            System.out.printf(
-                    Locale.ROOT,
-                    "RESULT rate=%.0f cpu_us=%.2f%n",
-                    messages * 1e9 / (double) (System.nanoTime() - startNanos),
-                    (ProcessUsage.cpuSeconds(options.text("pid")) - cpuBefore) * 1e6 / messages);
+            TimedLoad.report(options, flow::run);
         }
     }
 
-    private long run(int seconds) throws JMSException, InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    private long run(long endNanos) throws JMSException, InterruptedException {
+
         long sent = 0;
         while (System.nanoTime() - endNanos < 0) {
             int count = Math.max(1, transaction);

@@ -249,8 +249,13 @@ public final class ConnectionMemory implements Overdraft.Borrower {
         }
     }
 
+    /**
+     * Passes the overdraft on when it is no longer needed. A connection's only open claim waits for
+     * the pool, whose memory the other borrowers can release only with the overdraft.
+     */
     private void returnOverdraft() {
-        if (borrowing && overdrawnBytes == 0 && waiting == null) {
+        boolean needed = overdrawnBytes > 0 || (waiting != null && openClaims > 1);
+        if (borrowing && !needed) {
             borrowing = false;
             overdraft.release(this);
         }

@@ -75,6 +75,21 @@ class ConnectionMemoryTest {
     }
 
     @Test
+    void aConnectionPassesTheOverdraftOnWhileItsNextMessageWaitsForThePool() {
+        begin(bob, 1, 2 * LARGE);
+        ClientChannel first = begin(ann, 1, LARGE / 4);
+        ClientChannel overdrawn = begin(ann, 2, LARGE);
+        begin(bob, 2, LARGE);
+        first.closed();
+        try (Registration _ = overdrawn.incoming().publish()) {
+            overdrawn.incoming().begin(LARGE);
+            assertThat(bob.isRead()).isFalse();
+        }
+        bob.received();
+        assertThat(bob.isRead()).isTrue();
+    }
+
+    @Test
     void oneConnectionCannotOverdrawWithoutLimit() {
         ClientChannel channel = ann.channel(1);
         long fitting = 2 + usage.overdraft().limitBytes() / (LARGE + 256);

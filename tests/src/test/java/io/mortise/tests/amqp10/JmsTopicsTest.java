@@ -17,8 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /** Topics and their four kinds of subscriptions with Qpid JMS. */
@@ -132,5 +135,30 @@ class JmsTopicsTest extends Amqp10Fixture {
                 List.of(context.createConsumer(topic), context.createConsumer(topic));
         send(jms(), topic, "a");
         assertThat(both).allSatisfy(it -> assertThat(drain(it)).containsExactly("a"));
+    }
+
+    @Test
+    void aConsumerJoinsASharedSubscriptionWhileItsLastConsumerLeaves() throws Exception {
+        List<Future<?>> members = new ArrayList<>();
+        try (var threads = Executors.newCachedThreadPool()) {
+            for (int i = 0; i < 3; i++) {
+                JMSContext context = jms();
+                members.add(threads.submit(() -> joinRepeatedly(context)));
+            }
+            for (Future<?> member : members) {
+                member.get();
+            }
+        }
+    }
+
+    private static void joinRepeatedly(JMSContext context) {
+        for (int i = 0; i < 100; i++) {
+            try (JMSConsumer consumer =
+                    context.createSharedConsumer(context.createTopic("churn.a"), "churn")) {
+                if (i % 3 == 0) {
+                    assertThat(drain(consumer)).isEmpty();
+                }
+            }
+        }
     }
 }

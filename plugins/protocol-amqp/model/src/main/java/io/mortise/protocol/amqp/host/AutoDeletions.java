@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  */
 public final class AutoDeletions {
     private final Map<String, CompletableFuture<?>> queues = new ConcurrentHashMap<>();
+    private final Object membership = new Object();
     private volatile CompletableFuture<?> exchanges = CompletableFuture.completedFuture(null);
 
     /**
@@ -40,6 +41,14 @@ public final class AutoDeletions {
                             done.complete(null);
                         });
         return done;
+    }
+
+    /**
+     * Returns the lock under which a consumer leaves a queue and starts its deletion. A consumer
+     * that joins under the same lock therefore either finds the deletion, or prevents it.
+     */
+    public Object membershipLock() {
+        return membership;
     }
 
     /** Returns the deletion of a queue, or null if none is in progress. */

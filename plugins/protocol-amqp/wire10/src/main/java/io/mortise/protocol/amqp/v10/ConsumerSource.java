@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.v10;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.session.ConsumerState;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
@@ -155,8 +156,15 @@ final class ConsumerSource extends QueueReader {
     public void close() {
         consumer.close();
         Amqp10Connection connection = link().connection();
-        if (queue().detach() && queue().autoDelete() && (queue().owner() != null || !isRevoked())) {
-            connection.enteredHost().deleteAutomatically(queue(), true, connection.executor());
+        if (!queue().autoDelete() || (queue().owner() == null && isRevoked())) {
+            queue().detach();
+            return;
+        }
+        VirtualHost host = connection.enteredHost();
+        synchronized (host.autoDeletions().membershipLock()) {
+            if (queue().detach()) {
+                host.deleteAutomatically(queue(), true, connection.executor());
+            }
         }
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -40,6 +41,9 @@ final class JmsSubscription {
 
     private static final String GLOBAL = "global";
 
+    /** The attempts to join a shared subscription whose last consumer keeps leaving. */
+    private static final int MAX_ATTEMPTS = 100;
+
     private final SendingLink link;
     private final Amqp10Connection connection;
     private final Topology topology;
@@ -48,6 +52,7 @@ final class JmsSubscription {
     private final DeclaredQueue.Request wanted;
     private final Binding binding;
     private boolean created;
+    private int attempts;
 
     JmsSubscription(
             SendingLink link, Source source, NodeAddress topic, @Nullable Selector selector) {
@@ -188,21 +193,49 @@ final class JmsSubscription {
                                 },
                                 loop);
         link.await(
-                ready,
-                _ -> {
-                    link.open(
-                            source,
-                            new ConsumerSource(
-                                    link,
-                                    Topology.find(connection, host, wanted.name()),
-                                    binding,
-                                    null,
-                                    priority,
-                                    !shared));
-                    if (wanted.durable()) {
-                        unsubscribeAtClose(link, wanted.name());
+                ready.handle((_, failure) -> Optional.ofNullable(failure)),
+                failure -> {
+                    if (failure.isPresent()) {
+                        retryOrFail(failure.get(), priority);
+                    } else if (!join(host, priority)) {
+                        retryOrFail(Topology.missing(host, wanted.name()), priority);
                     }
                 });
+    }
+
+    /**
+     * Starts consuming. Returns false if the queue has been deleted meanwhile, or is about to be.
+     */
+    private boolean join(VirtualHost host, int priority) {
+        ConsumerSource consumer;
+        synchronized (host.autoDeletions().membershipLock()) {
+            if (host.autoDeletions().ofQueue(wanted.name()) != null || !host.table().has(binding)) {
+                return false;
+            }
+            DeclaredQueue queue = Topology.find(connection, host, wanted.name());
+            if (!isSame(queue)) {
+                return false;
+            }
+            consumer = new ConsumerSource(link, queue, binding, null, priority, !shared);
+        }
+        link.open(source, consumer);
+        if (wanted.durable()) {
+            unsubscribeAtClose(link, wanted.name());
+        }
+        return true;
+    }
+
+    /**
+     * Creates a shared subscription again if it has ended with its last consumer during the attach.
+     */
+    private void retryOrFail(Throwable failure, int priority) {
+        boolean deleted = ConditionException.of(failure).condition().equals(AmqpError.NOT_FOUND);
+        if (deleted && shared && !wanted.durable() && ++attempts < MAX_ATTEMPTS) {
+            created = false;
+            attach(priority);
+        } else {
+            link.fail(failure);
+        }
     }
 
     /**

@@ -212,9 +212,11 @@ final class TerminusResolver {
     static CompletionStage<?> deleteTemporary(
             Amqp10Connection connection, String name, boolean ifUnused) {
         VirtualHost host = connection.enteredHost();
-        DeclaredQueue queue = host.queue(name);
-        return queue == null
-                ? Link.DONE
-                : host.deleteAutomatically(queue, ifUnused, connection.executor());
+        synchronized (host.autoDeletions().membershipLock()) {
+            DeclaredQueue queue = host.queue(name);
+            return queue == null
+                    ? Link.DONE
+                    : host.deleteAutomatically(queue, ifUnused, connection.executor());
+        }
     }
 }

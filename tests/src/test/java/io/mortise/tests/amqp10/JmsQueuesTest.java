@@ -186,4 +186,25 @@ class JmsQueuesTest extends Amqp10Fixture {
                 .hasMessageContaining("queue 'full' is full");
         assertThat(drain(context, queue)).containsExactly("first");
     }
+
+    @Test
+    void aSelectorFindsADeadLetterByItsPropertyCc() throws Exception {
+        Queue dead = declare("mails.dead", Map.of());
+        Queue mails =
+                declare(
+                        "mails",
+                        Map.of(
+                                "x-message-ttl",
+                                0,
+                                "x-dead-letter-exchange",
+                                "",
+                                "x-dead-letter-routing-key",
+                                "mails.dead"));
+        JMSContext context = jms();
+        context.createProducer().setProperty("CC", "bob").send(mails, "mail");
+        assertThat(
+                        context.createConsumer(dead, "CC = 'bob'")
+                                .receiveBody(String.class, WAIT_MILLIS))
+                .isEqualTo("mail");
+    }
 }

@@ -63,7 +63,9 @@ final class JmsFields {
      * name.
      */
     private static boolean isPlainHeader(String name) {
-        return name.indexOf('.') < 0
+        // A dead letter with a new routing key loses the header CC.
+        return !name.equals("CC")
+                && name.indexOf('.') < 0
                 && name.indexOf('-') < 0
                 && FieldConversion.isShortString(name);
     }

@@ -41,12 +41,15 @@ import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -348,5 +351,19 @@ class FramesTest extends Amqp10Fixture {
         many.send(sender(10_000, new Target()));
         assertThat(large.expect(Close.class).getError().getDescription()).contains("131072");
         assertThat(many.expect(Close.class).getError().getDescription()).contains("handle-max");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outcomesPrecedeTheAnswerToADetachOrEnd(boolean wholeSession) throws Exception {
+        declare("leaving", Map.of());
+        Object last = wholeSession ? new End() : new Detach().setHandle(0).setClosed(true);
+        WireClient leaving = closeLater(new WireClient(broker.port("amqp"))).open(new Open());
+        leaving.send(WireClient.sender(0, new Target().setAddress("leaving")));
+        leaving.send(leaving.transfer(0), new AmqpValue<>("last"));
+        leaving.send(last);
+        leaving.expect(Attach.class);
+        assertThat(leaving.expect(Disposition.class).getState()).isInstanceOf(Accepted.class);
+        leaving.expect(last.getClass());
     }
 }

@@ -122,10 +122,7 @@ final class Amqp10Connection extends AmqpConnection {
             case Open open -> handshake.onOpen(open);
             case Close close -> onClose(close);
             case Begin begin -> onBegin(channel, begin);
-            case End end -> {
-                session(channel).onEnd(end);
-                sessions.remove(channel);
-            }
+            case End end -> session(channel).onEnd(end, () -> sessions.remove(channel));
             default -> session(channel).onFrame(performative, frame, payloadStart);
         }
     }

@@ -37,6 +37,9 @@ final class ReceivingLink extends Link {
     private int credit;
     private int unanswered;
 
+    /** The unanswered deliveries that the client has not settled. */
+    private int awaitedOutcomes;
+
     /** The node behind the link's target. */
     interface Receiver {
         /**
@@ -75,6 +78,11 @@ final class ReceivingLink extends Link {
 
     private boolean publishes() {
         return receiver instanceof PublishReceiver;
+    }
+
+    /** Returns true if the client waits for the outcome of a message or of a commit. */
+    boolean owesOutcomes() {
+        return awaitedOutcomes > 0;
     }
 
     void grantCredit() {
@@ -154,6 +162,7 @@ final class ReceivingLink extends Link {
             return;
         }
         unanswered++;
+        awaitedOutcomes += delivery.isSettled() ? 0 : 1;
         try {
             requireNonNull(receiver).receive(delivery);
         } catch (ConditionException | AmqpException | RefusedException e) {
@@ -189,6 +198,7 @@ final class ReceivingLink extends Link {
     void report(IncomingDelivery delivery, Outcome outcome) {
         unanswered--;
         if (!delivery.isSettled()) {
+            awaitedOutcomes--;
             session()
                     .settleIncoming(
                             delivery.id(),

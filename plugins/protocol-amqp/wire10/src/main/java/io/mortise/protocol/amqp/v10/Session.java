@@ -24,6 +24,7 @@ import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.SessionError;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -113,8 +114,13 @@ final class Session {
             case Flow flow -> onFlow(flow);
             case Attach attach -> onAttach(attach, frame);
             case Detach detach -> {
-                link(detach.getHandle()).onDetach(detach);
-                links.remove((int) detach.getHandle());
+                Link link = link(detach.getHandle());
+                afterOutcomes(
+                        List.of(link),
+                        () -> {
+                            link.onDetach(detach);
+                            links.remove(link.handle());
+                        });
             }
             default ->
                     throw new IllegalArgumentException("not a frame of a session: " + performative);
@@ -271,9 +277,28 @@ final class Session {
         }
     }
 
-    void onEnd(End end) {
-        write(new End());
-        release(end.getError() == null);
+    /** Answers the client's end, and then runs {@code whenEnded}. */
+    void onEnd(End end, Runnable whenEnded) {
+        afterOutcomes(
+                links.values(),
+                () -> {
+                    write(new End());
+                    release(end.getError() == null);
+                    whenEnded.run();
+                });
+    }
+
+    /**
+     * Delays the end of links until their outcomes are sent. Clients would otherwise report stored
+     * messages as failed.
+     */
+    private void afterOutcomes(Collection<Link> ending, Runnable next) {
+        if (ending.stream()
+                .anyMatch(it -> it instanceof ReceivingLink link && link.owesOutcomes())) {
+            connection.await(connection.underWay().none(), (_, _) -> next.run());
+        } else {
+            next.run();
+        }
     }
 
     /** Ends the session with an error. Its channel stays in use until the client answers. */

@@ -106,11 +106,15 @@ final class TransactionCoordinator implements ReceivingLink.Receiver {
             return;
         }
         committing++;
+        link.connection().underWay().begin();
         request.releaseMemory();
         transaction
                 .commit()
                 .whenComplete(
-                        (_, failure) -> link.connection().guard(() -> committed(request, failure)));
+                        (_, failure) -> {
+                            link.connection().guard(() -> committed(request, failure));
+                            link.connection().underWay().end();
+                        });
     }
 
     private void committed(IncomingDelivery request, @Nullable Throwable failure) {

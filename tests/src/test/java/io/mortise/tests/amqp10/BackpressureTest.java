@@ -3,10 +3,16 @@
 package io.mortise.tests.amqp10;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.ForwardingFileLayer;
 import io.mortise.tests.cluster.SingleNode;
+
+import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
 
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -55,5 +61,24 @@ class BackpressureTest extends Amqp10Fixture {
         assertThat(client.expect(Transfer.class).getHandle()).isOne();
         usableBytes.set(PLENTY);
         assertThat(client.expect(Flow.class).getIncomingWindow()).isPositive();
+    }
+
+    @Test
+    void aTransactionThatHoldsTheMemoryOfItsNextDeliveryIsRolledBack() {
+        JMSContext plain = jms();
+        JMSContext mover = jms(JMSContext.SESSION_TRANSACTED, "jms.forceSyncSend=true");
+        Queue queue = plain.createQueue("moved");
+        MemoryBudget memory = broker.broker().memory();
+        plain.createProducer().send(queue, new byte[1 << 20]);
+        mover.createProducer().send(queue, new byte[8 << 20]);
+        for (long bytes = 16 << 20; bytes >= 1024; bytes /= 2) {
+            for (Registration taken; (taken = memory.tryReserve(bytes)) != null; ) {
+                closeLater(taken);
+            }
+        }
+        assertThat(mover.createConsumer(queue).receiveBody(byte[].class, WAIT_MILLIS))
+                .hasSize(1 << 20);
+        assertThatThrownBy(mover::commit)
+                .hasMessageContaining("memory for large messages was exhausted");
     }
 }

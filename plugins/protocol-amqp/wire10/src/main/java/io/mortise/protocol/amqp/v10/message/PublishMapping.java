@@ -16,6 +16,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.messaging.Properties;
+import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
@@ -33,6 +34,12 @@ import java.util.concurrent.TimeUnit;
 public final class PublishMapping {
     /** RabbitMQ's type of a message whose body is still encoded. */
     private static final String ENCODED_TYPE = "amqp-1.0";
+
+    /**
+     * AMQP 0-9-1 sends the properties in one frame, by default of 128 KB. This leaves room for the
+     * headers of a dead letter.
+     */
+    private static final int MAX_PROPERTY_BYTES = 120 * 1024;
 
     private static final long MAX_LIFETIME_MILLIS = TimeUnit.DAYS.toMillis(3650);
     private static final Header UTF8_PAYLOAD = new Header(HeaderNames.UTF8_PAYLOAD, new byte[0]);
@@ -56,6 +63,13 @@ public final class PublishMapping {
         mapping.addLifetime(nowMillis);
         BasicProperties properties =
                 mapping.basic.headers(FieldConversion.toTable(mapping.table)).build();
+        if (properties.asBuffer().readableBytes() > MAX_PROPERTY_BYTES) {
+            throw new ConditionException(
+                    LinkError.MESSAGE_SIZE_EXCEEDED,
+                    "the properties exceed "
+                            + MAX_PROPERTY_BYTES
+                            + " bytes in the encoding of AMQP 0-9-1");
+        }
         long due = dueMillis(message, nowMillis);
         return properties.withLogHeaders(
                 due > nowMillis ? Delay.due(mapping.logHeaders, due) : mapping.logHeaders);

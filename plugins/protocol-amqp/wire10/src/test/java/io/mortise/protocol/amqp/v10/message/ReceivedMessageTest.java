@@ -22,12 +22,14 @@ import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 class ReceivedMessageTest {
     private final TypeCodec codec = TypeCodec.amqp();
@@ -129,5 +131,14 @@ class ReceivedMessageTest {
                                         stored.prefix(), message.content(), stored.footer())));
         assertThat(BasicProperties.read(mapped.asBuffer())).isEqualTo(mapped);
         return true;
+    }
+
+    @Test
+    void propertiesMustFitOneFrameOfAmqp091() {
+        Map<String, Object> many = new HashMap<>();
+        IntStream.range(0, 12_000).forEach(it -> many.put("p" + it, 1L));
+        ReceivedMessage message = parse(encode(new ApplicationProperties(many)));
+        assertThatThrownBy(() -> PublishMapping.map(message, "client", 0))
+                .hasMessageContaining("encoding of AMQP 0-9-1");
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 /**
  * Upgrades a cluster of the previous release node by node, under the workloads of the fault
  * checker. It builds that release from the repository's history, unless the system property {@code
- * mortise.previous} names its unpacked distribution.
+ * mortise.previous} or the variable {@code MORTISE_PREVIOUS} names its unpacked distribution.
  */
 @Tag("deep")
 @Tag("no-rerun")
@@ -177,7 +177,7 @@ class RollingUpgradeTest {
     }
 
     private static Path previousRelease(Path folder) throws IOException, InterruptedException {
-        String given = System.getProperty("mortise.previous");
+        String given = System.getProperty("mortise.previous", System.getenv("MORTISE_PREVIOUS"));
         if (given != null) {
             return Path.of(given);
         }

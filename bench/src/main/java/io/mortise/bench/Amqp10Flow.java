@@ -76,7 +76,7 @@ public final class Amqp10Flow {
             while (confirmed < sent) {
                 readAnswer();
             }
-            return consumed.get() - before;
+            return (long) consumed.get() - before;
         }
     }
 

@@ -62,11 +62,23 @@ class ProtocolTest {
 
     @Test
     void whoSpeaksAnotherVersionIsToldOurs() throws Exception {
-        for (String header : new String[] {"AMQP\0\1\0\0", "AMQP\0\0\7\7", "GET / HT"}) {
+        for (String header : new String[] {"AMQP\0\0\7\7", "GET / HT"}) {
             try (RawClient client = new RawClient(port())) {
                 client.send(header.getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
                 assertThat(client.rest()).isEqualTo(RawClient.HEADER);
             }
+        }
+    }
+
+    @Test
+    void amqp10IsRefusedIfItIsSwitchedOff(@TempDir Path data) throws Exception {
+        try (AmqpBroker only091 =
+                        AmqpBroker.start(
+                                AmqpBroker.builder(data)
+                                        .config("plugins: {protocol-amqp: {amqp10: false}}"));
+                RawClient client = new RawClient(only091.broker().port("amqp"))) {
+            client.send(new byte[] {'A', 'M', 'Q', 'P', 0, 1, 0, 0});
+            assertThat(client.rest()).isEqualTo(RawClient.HEADER);
         }
     }
 

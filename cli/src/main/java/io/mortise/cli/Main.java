@@ -28,6 +28,7 @@ public final class Main {
         COMMANDS.put("config", ConfigCommands.class);
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("top", TopCommand.class);
+        COMMANDS.put("profile", ProfileCommand.class);
         COMMANDS.put("cluster", ClusterCommands.class);
         COMMANDS.put("console", ConsoleCommand.class);
         COMMANDS.put("publish", PublishCommand.class);

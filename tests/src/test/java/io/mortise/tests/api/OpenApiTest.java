@@ -371,6 +371,8 @@ class OpenApiTest {
         api.post("/remote/check", "");
         api.post("/remote/rebuild", "{}");
         api.get("/remote");
+        api.post("/profile", "{'seconds': 1}");
+        api.call(200, "DELETE", "/profile", "");
         api.post("/backups", "{'file': '" + folder.resolve("backup") + "'}");
     }
 

@@ -335,7 +335,7 @@ public final class AdminRouter implements Administration {
         role = "active";
     }
 
-    /** Returns true, because only a single node and an active one have this router. */
+    /** Returns true, because only a single node and an active one give this router to plugins. */
     @Override
     public boolean isInSync() {
         return true;

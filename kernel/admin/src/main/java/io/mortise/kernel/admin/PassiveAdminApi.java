@@ -22,28 +22,32 @@ import java.util.function.Supplier;
 
 /**
  * The part of the admin API that a cluster's member answers to admin plugins without an active
- * node. It changes nothing, and requires the same rights as {@link AdminRouter}. Thread-safe.
+ * node. It changes no data, and requires the same rights as {@link AdminRouter}. Thread-safe.
  */
 public final class PassiveAdminApi implements Administration {
     private final InactiveNode node;
     private final AdminLogins logins;
     private final BrokerSecurity security;
     private final Supplier<String> metrics;
+    private final AdminRouter profiling;
 
     /**
      * Creates the API.
      *
      * @param metrics supplies the metrics in Prometheus' text format
+     * @param profiling has this node's {@link ProfileRoutes}, and receives no other requests
      */
     public PassiveAdminApi(
             InactiveNode node,
             AdminLogins logins,
             BrokerSecurity security,
-            Supplier<String> metrics) {
+            Supplier<String> metrics,
+            AdminRouter profiling) {
         this.node = node;
         this.logins = logins;
         this.security = security;
         this.metrics = metrics;
+        this.profiling = profiling;
     }
 
     /** Returns a complete HTTP response with status 503, for a request that cannot be relayed. */
@@ -60,6 +64,15 @@ public final class PassiveAdminApi implements Administration {
                 .getBytes(UTF_8);
     }
 
+    /**
+     * Handles a request of the control socket, which may be forwarded to the active node. Blocks.
+     */
+    public Response handleCommand(Request request) {
+        return request.path().equals(ProfileRoutes.PATH)
+                ? handle(request).toCompletableFuture().join()
+                : node.handle(request);
+    }
+
     @Override
     public CompletionStage<Response> handle(Request request) {
         return handle(Caller.OWNER, request);
@@ -67,6 +80,9 @@ public final class PassiveAdminApi implements Administration {
 
     @Override
     public CompletionStage<Response> handle(Caller caller, Request request) {
+        if (request.path().equals(ProfileRoutes.PATH)) {
+            return profiling.handle(caller, request);
+        }
         boolean cluster =
                 request.method().equals("GET") && request.path().equals("/api/v1/cluster");
         Response refused = cluster ? refusal(caller) : notActive();

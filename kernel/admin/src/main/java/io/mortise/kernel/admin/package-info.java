@@ -8,8 +8,8 @@
  * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code cluster}, {@code config}, {@code
  * delivery.append}, {@code delivery.lookup}, {@code delivery.loop}, {@code delivery.message},
  * {@code directory}, {@code held}, {@code listener}, {@code load}, {@code metadata}, {@code
- * metrics}, {@code partition}, {@code queue}, {@code quota}, {@code routing}, {@code runtime},
- * {@code security}, {@code session}, {@code topic}.
+ * metrics}, {@code partition}, {@code profile}, {@code queue}, {@code quota}, {@code routing},
+ * {@code runtime}, {@code security}, {@code session}, {@code topic}.
  *
  * <ul>
  *   <li>A user may do only what the rules allow ({@code AdminAccessTest}).

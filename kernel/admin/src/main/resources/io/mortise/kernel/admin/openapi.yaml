@@ -2568,6 +2568,53 @@ paths:
                     items: {type: object, required: [directory, why], properties: {directory: {type: string}, why: {type: string}}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /profile:
+    post:
+      operationId: recordProfile
+      tags: [broker]
+      summary: Take a flight recording of this node and respond when it ends
+      description: Needs `alter` on the cluster resource `broker`. It is never relayed, and only a single or active node accepts a login session.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                seconds: {type: integer, minimum: 1, maximum: 300, default: 30}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, durationMillis, cpu, nativeCalls, allocation, recording]
+                properties:
+                  node:
+                    type: object
+                    required: [id, role]
+                    properties:
+                      id: {type: integer}
+                      role: {type: string, description: '`single`, `broker`, `journal`, or the role of a member'}
+                  durationMillis: {type: integer, format: int64}
+                  cpu: {$ref: '#/components/schemas/ProfileView'}
+                  nativeCalls: {$ref: '#/components/schemas/ProfileView'}
+                  allocation: {$ref: '#/components/schemas/ProfileView'}
+                  recording: {type: string, description: The JFR file in base64}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: stopProfile
+      tags: [broker]
+      summary: End this node's recording early
+      description: Needs `alter` on the cluster resource `broker`. The request that started the recording gets the result.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json: {schema: {type: object, required: [stopped], properties: {stopped: {type: boolean}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /backups:
     post:
       operationId: createBackup
@@ -2777,6 +2824,23 @@ components:
     ConnectorTest: {description: The test result, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
+    ProfileView:
+      type: object
+      description: Values are numbers of samples, or estimated bytes for `allocation`
+      required: [root, hottest]
+      properties:
+        root: {$ref: '#/components/schemas/ProfileFrame'}
+        hottest:
+          type: array
+          description: The 20 methods with the highest values, without their callees
+          items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: integer, format: int64}}}
+    ProfileFrame:
+      type: object
+      required: [name, value, children]
+      properties:
+        name: {type: string}
+        value: {type: integer, format: int64, description: Includes all callees}
+        children: {type: array, description: The callees with at least 0.1 % of the total, items: {$ref: '#/components/schemas/ProfileFrame'}}
     JournalGroup:
       type: object
       properties:

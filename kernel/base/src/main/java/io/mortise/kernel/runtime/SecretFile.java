@@ -56,6 +56,13 @@ public final class SecretFile {
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /** Makes a directory accessible only to its owner (mode 0700). */
+    public static void restrictDirectory(Path directory) throws IOException {
+        if (posix()) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
     /** Returns the attributes for an owner-only file, or none on a non-POSIX file system. */
     static FileAttribute<?>[] attributes() {
         return posix()

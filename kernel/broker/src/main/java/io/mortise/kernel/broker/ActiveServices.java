@@ -13,9 +13,9 @@ import io.mortise.kernel.admin.ExchangeRoutes;
 import io.mortise.kernel.admin.GroupReaders;
 import io.mortise.kernel.admin.GroupRoutes;
 import io.mortise.kernel.admin.MessageRoutes;
+import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.admin.QueueReaders;
 import io.mortise.kernel.admin.QueueRoutes;
-import io.mortise.kernel.admin.RequestAudit;
 import io.mortise.kernel.admin.RetainedRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
@@ -478,16 +478,11 @@ final class ActiveServices {
     }
 
     private AdminRouter openAdministration(
-            NodeBroker self, ConsoleAccess access, PluginRequests requests) throws IOException {
-        var audit = new RequestAudit(DiskFileLayer.ownerOnly(files.root()), clock);
-        var router =
-                new AdminRouter(
-                        scheduler,
-                        access.logins(),
-                        audit,
-                        security,
-                        readiness::health,
-                        metrics::text);
+            NodeBroker self, ConsoleAccess access, PluginRequests requests) {
+        var origin =
+                new ProfileRoutes.Origin(
+                        directory.nodeId(), role.cluster() == null ? "single" : "active");
+        AdminRouter router = access.newRouter(readiness::health, () -> origin);
 
         router.mount(requests);
         var rules = new AccessRules(metadata);

@@ -6,6 +6,7 @@ package io.mortise.kernel.broker;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admin.BrokerNodeAdministration;
+import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.client.RemoteClients;
 import io.mortise.kernel.client.RemoteSupervision;
 import io.mortise.kernel.cluster.ActiveNodeLink;
@@ -211,12 +212,12 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             relay,
                             core.services().find(AppendService.class),
                             settings.eventLoops());
-            this.console =
-                    new ConsoleAccess(files, environment, security, listeners, runtime.config());
+            this.console = new ConsoleAccess(core, security, runtime.config());
             this.admins =
                     new PassiveAdminActivator(
                             new BrokerNodeAdministration(
                                     link, console.logins(), scheduler::execute, this::health),
+                            () -> new ProfileRoutes.Origin(broker.self().id(), "broker"),
                             environment,
                             listeners,
                             memory,

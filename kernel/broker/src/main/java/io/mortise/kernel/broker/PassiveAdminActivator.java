@@ -3,8 +3,10 @@
 
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.InactiveNode;
 import io.mortise.kernel.admin.PassiveAdminApi;
+import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.listener.ConnectionRelay;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /**
  * Starts the admin plugins that can run on a node that is not the active one. The others stay idle.
@@ -55,11 +58,12 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
     private final BrokerSecurity security;
     private final ConsoleAccess console;
     private final ConnectionRelay relay;
-    private final Administration api;
+    private final PassiveAdminApi api;
     private final AdminOptions relayOptions;
 
     PassiveAdminActivator(
             InactiveNode node,
+            Supplier<ProfileRoutes.Origin> origin,
             PluginEnvironment environment,
             Listeners ports,
             MemoryBudget memory,
@@ -73,8 +77,10 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
         this.security = security;
         this.console = console;
         this.relay = relay;
+        AdminRouter profiling = console.newRouter(node::health, origin);
         this.api =
-                new PassiveAdminApi(node, console.logins(), security, environment.metrics()::text);
+                new PassiveAdminApi(
+                        node, console.logins(), security, environment.metrics()::text, profiling);
         this.relayOptions =
                 new AdminOptions(
                         console.logins().adminTokenDigest(), PassiveAdminApi::unavailableResponse);
@@ -90,7 +96,7 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
             return closings.add(
                     ControlServer.open(
                             data,
-                            node::handle,
+                            api::handleCommand,
                             new PluginRequests(plugins),
                             environment.scheduler()),
                     ControlServer::close);

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.admin.InactiveNode;
 import io.mortise.kernel.admin.JournalAdministration;
 import io.mortise.kernel.admin.PassiveAdministration;
+import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
@@ -65,13 +66,7 @@ final class PassiveServices {
         this.plugins = node.core().plugins();
 
         this.security = NodeParts.security(node.options(), node.core(), closings);
-        this.console =
-                new ConsoleAccess(
-                        node.core().files(),
-                        environment,
-                        security,
-                        node.core().listeners(),
-                        node.config());
+        this.console = new ConsoleAccess(node.core(), security, node.config());
         boolean journal = requireNonNull(node.options().config().cluster()).journal() != null;
         var member =
                 new PassiveAdministration(
@@ -91,6 +86,9 @@ final class PassiveServices {
         var admins =
                 new PassiveAdminActivator(
                         administration,
+                        () ->
+                                new ProfileRoutes.Origin(
+                                        cluster.nodeId(), journal ? "journal" : member.role()),
                         environment,
                         node.core().listeners(),
                         node.core().memory(),

@@ -188,8 +188,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
 
     @Override
     public ConsoleAccess openConsole(BrokerSecurity security) throws IOException {
-        return new ConsoleAccess(
-                core.files(), core.environment(), security, core.listeners(), node.config());
+        return new ConsoleAccess(core, security, node.config());
     }
 
     @Override

@@ -84,7 +84,7 @@ final class PassiveRouter extends ByteToMessageDecoder {
         }
         String path = new QueryStringDecoder(request.uri()).rawPath();
         return switch (path) {
-            case "/metrics" -> true;
+            case "/metrics", ResourceHandler.PROFILE -> true;
             case "/api/v1/cluster" ->
                     request.method().equals(HttpMethod.GET) && !mayHaveSession(request);
             case CallerResolver.LOGIN -> false;

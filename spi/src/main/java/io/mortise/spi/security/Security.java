@@ -178,6 +178,23 @@ public interface Security {
     }
 
     /**
+     * Returns true if one of the selected allow rules matches a request, or if the principal needs
+     * no rule. Deny rules are ignored, so the caller also checks {@link #denials}. Each call
+     * compiles the principal's rules: do not call it per message.
+     *
+     * @param counted selects the allow rules that count
+     */
+    default boolean granted(
+            Principal principal,
+            String host,
+            Operation operation,
+            ResourceType type,
+            String name,
+            Predicate<AccessRule> counted) {
+        return allowed(principal, host, operation, type, name);
+    }
+
+    /**
      * Logs for the operator that a client's request was denied. Each client is logged at most once
      * per minute.
      */

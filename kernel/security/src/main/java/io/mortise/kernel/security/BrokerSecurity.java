@@ -361,6 +361,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 : grants.rules.denials(principal, grants.groups, host, operation, type, counted);
     }
 
+    @Override
+    public boolean granted(Principal principal, String host, Operation operation, ResourceType type, String name, Predicate<AccessRule> counted) {
+        Grants grants = grants(principal);
+        return principal.isBroker() || grants.rules.granted(principal, grants.groups, host, operation, type, name, counted);
+    }
+
     /** Returns true if the messages at an address may be copies of those that a user is denied. */
     public boolean withholdsCopies(Principal user, String host, String address) {
         if (user.isBroker() || !CopyRules.holdsCopies(address)) {

@@ -209,6 +209,26 @@ final class RuleBook {
                                 && withholdsCopies(principal, groups, host, null, name, false));
     }
 
+    /** Implements {@link io.mortise.spi.security.Security#granted}. */
+    boolean granted(
+            Principal principal,
+            List<String> groups,
+            String host,
+            Operation operation,
+            ResourceType type,
+            String name,
+            Predicate<AccessRule> counted) {
+        List<AccessRule> grants =
+                pagesOf(principal, groups)
+                        .flatMap(page -> page.rules.stream())
+                        .filter(it -> it.effect() == Effect.ALLOW && it.resourceType() == type)
+                        .filter(counted)
+                        .toList();
+        return open
+                || new RuleMatcher(grants)
+                        .matches(Operations.bit(operation), principal, host, null, name);
+    }
+
     private Stream<Page> pagesOf(Principal principal, List<String> groups) {
         Pages tenant = pages.get(principal.tenant());
         return tenant == null

@@ -73,6 +73,17 @@ record ActingBroker(Broker broker, Principal principal) implements Broker, Secur
     }
 
     @Override
+    public boolean granted(
+            Principal who,
+            String host,
+            Operation operation,
+            ResourceType type,
+            String name,
+            Predicate<AccessRule> counted) {
+        return broker.security().granted(who, host, operation, type, name, counted);
+    }
+
+    @Override
     public long version() {
         return broker.security().version();
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import static io.mortise.protocol.amqp.host.TopicDenials.SHARED_TOPICS;
+
 import io.mortise.protocol.amqp.host.PerlSyntax;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -29,9 +31,6 @@ import java.util.TreeMap;
  * it shares with other protocols.
  */
 final class Permissions {
-    /** Matches every topic except those that store the messages of other exchanges. */
-    private static final String SHARED_TOPICS = "^(?!amq\\.)";
-
     private static final List<Operation> RIGHTS =
             List.of(Operation.CONFIGURE, Operation.WRITE, Operation.READ);
 

@@ -82,7 +82,17 @@ final class PolicyRoutes {
     private Object put(Call call) {
         Policies policies = changed(call);
         Policy policy = policy(call.variable("name"), call.body());
-        checkDenials(hosts.denials(call.actor(hosts), call.caller().host()), policy);
+        TopicDenials denials = hosts.denials(call.actor(hosts), call.caller().host());
+        checkDenials(denials, policy);
+        // An administrator can give itself any permission.
+        if (!call.caller().is(Tag.ADMINISTRATOR) && !policies.list(kind).contains(policy)) {
+            String missing =
+                    denials.missingDeadLetterRight(
+                            policy.deadLetterExchange(), policy.deadLetterRoutingKey());
+            if (missing != null) {
+                throw ApiException.notAuthorised(missing);
+            }
+        }
         return Answer.put(put(policies, kind, policy));
     }
 

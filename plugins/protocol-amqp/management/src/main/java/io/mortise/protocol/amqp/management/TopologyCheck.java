@@ -14,6 +14,7 @@ import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policy;
 import io.mortise.protocol.amqp.host.StreamArguments;
+import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.mapping.Addresses;
@@ -164,6 +165,10 @@ final class TopologyCheck {
         if (wanted.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
             require(Operation.READ, ResourceType.QUEUE, wanted.name());
             requireWrite(exchange);
+            refuseIf(
+                    denials()
+                            .missingDeadLetterRight(
+                                    exchange, wanted.arguments().get("x-dead-letter-routing-key")));
         }
         VirtualHost host = stored.host();
         if (host != null
@@ -275,14 +280,23 @@ final class TopologyCheck {
         table(wanted.definition(), "definition");
         field = "";
         requirePolicymaker(wanted);
-        String refusal =
-                inside.hosts()
-                        .denials(actor.principal(), actor.host())
-                        .refusalOfDeadLetters(toPolicy(wanted).deadLetterExchange());
+        Policy policy = toPolicy(wanted);
+        refuseIf(denials().refusalOfDeadLetters(policy.deadLetterExchange()));
+        refuseIf(
+                denials()
+                        .missingDeadLetterRight(
+                                policy.deadLetterExchange(), policy.deadLetterRoutingKey()));
+        return true;
+    }
+
+    private TopicDenials denials() {
+        return inside.hosts().denials(actor.principal(), actor.host());
+    }
+
+    private static void refuseIf(@Nullable String refusal) {
         if (refusal != null) {
             throw new RefusedException(Reason.NOT_AUTHORIZED, refusal);
         }
-        return true;
     }
 
     static Policy toPolicy(PolicyObject wanted) {

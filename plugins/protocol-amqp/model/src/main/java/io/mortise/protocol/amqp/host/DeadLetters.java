@@ -6,10 +6,12 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.queue.ConsumerSpec;
@@ -58,6 +60,7 @@ final class DeadLetters {
     private final long startMillis;
     private final OutboundMapping mapping = new OutboundMapping();
     private final Map<DeclaredQueue, Letters> sources = new HashMap<>();
+    private boolean warnedOfReservedKey;
 
     DeadLetters(
             VirtualHost host,
@@ -153,6 +156,11 @@ final class DeadLetters {
                 found.queues().stream()
                         .filter(queue -> Deaths.isCycle(headers, queue))
                         .collect(Collectors.toUnmodifiableSet());
+        String key = letter.keys().all().getFirst();
+        if (found.chosen() && target.routingKey() == null && namesTopicOfExchange(key)) {
+            warnOfReservedKey();
+            found = found.asCopies(cycling, host);
+        }
         Targets targets = found.without(cycling, host).admitted();
         if (!targets.refusing().isEmpty()) {
             if (targets.queues().isEmpty() || target.untilRouted()) {
@@ -162,7 +170,6 @@ final class DeadLetters {
             }
             targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
         }
-        String key = letter.keys().all().getFirst();
         host.histories().remember(host.table(), targets, name, key, properties, payload);
         int count = targets.count();
         if (count == 0) {
@@ -184,6 +191,25 @@ final class DeadLetters {
                     }
                 });
         published.add(1);
+    }
+
+    /**
+     * Returns true for a key outside {@link TopicDenials#SHARED_TOPICS}, which is all that the
+     * queue's creator had to be allowed to write.
+     */
+    private static boolean namesTopicOfExchange(String key) {
+        return Addresses.shared(Words.of(key)).startsWith("amq.");
+    }
+
+    private void warnOfReservedKey() {
+        if (!warnedOfReservedKey) {
+            warnedOfReservedKey = true;
+            LOG.warn(
+                    "A dead letter in virtual host '{}' has a key that names the topic of another"
+                            + " exchange. Such letters reach only the queues that are bound to"
+                            + " amq.topic, and are otherwise unroutable. This is logged once.",
+                    host.name());
+        }
     }
 
     /** Consumes and forwards the dead letters of one queue. */

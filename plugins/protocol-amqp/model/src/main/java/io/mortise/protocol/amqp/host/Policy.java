@@ -49,6 +49,11 @@ public record Policy(
         return definition.get("dead-letter-exchange");
     }
 
+    /** Returns the value of {@code dead-letter-routing-key}, or null if it is not set. */
+    public @Nullable Object deadLetterRoutingKey() {
+        return definition.get("dead-letter-routing-key");
+    }
+
     /** The kinds of objects that a policy applies to. */
     public enum Target {
         ALL,

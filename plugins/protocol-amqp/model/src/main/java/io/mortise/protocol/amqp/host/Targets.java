@@ -180,9 +180,11 @@ public record Targets(
      * are.
      */
     Targets without(Set<String> excluded, VirtualHost host) {
-        if (excluded.isEmpty()) {
-            return this;
-        }
+        return excluded.isEmpty() ? this : asCopies(excluded, host);
+    }
+
+    /** Like {@link #without}, but gives each queue its own append even if none is excluded. */
+    Targets asCopies(Set<String> excluded, VirtualHost host) {
         List<String> left = queues.stream().filter(it -> !excluded.contains(it)).toList();
         List<Address> to = left.stream().map(host::addressOf).toList();
         boolean delays = !delayed.isEmpty();

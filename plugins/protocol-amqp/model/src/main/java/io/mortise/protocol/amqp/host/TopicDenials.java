@@ -18,6 +18,7 @@ import io.mortise.spi.security.Security;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,11 @@ import java.util.function.Predicate;
  * <p>Not thread-safe. For a user without such a denial, a test only compares a version.
  */
 public final class TopicDenials {
+    /** Matches every topic except those that store the messages of other exchanges. */
+    public static final String SHARED_TOPICS = "^(?!amq\\.)";
+
+    private static final Set<String> ALL_TOPICS = Set.of(SHARED_TOPICS, ".*", "^.*", "^.*$", ".+");
+
     private final Security security;
     private final Principal user;
     private final String host;
@@ -87,6 +93,47 @@ public final class TopicDenials {
         }
         return "user '%s' is denied to write a topic, which dead letters to exchange '%s' could reach"
                 .formatted(user.name(), exchange);
+    }
+
+    /**
+     * Returns which right the user lacks to send dead letters to an exchange, or null if it lacks
+     * none. The broker publishes dead letters in its own name, so the right to their topic is
+     * checked when the queue or policy is created.
+     *
+     * @param exchange the dead letter exchange, or null if it is not set
+     * @param routingKey the dead letter routing key. If it is null, each message keeps its key,
+     *     which can name any topic
+     */
+    public @Nullable String missingDeadLetterRight(
+            @Nullable Object exchange, @Nullable Object routingKey) {
+        if (!Exchange.AMQ_TOPIC.equals(exchange)) {
+            return null;
+        }
+        if (routingKey instanceof String key) {
+            String address = Addresses.shared(Words.of(key));
+            return grantsWriting(address, _ -> true)
+                    ? null
+                    : "user '%s' may not write to %s, the topic of the dead letters"
+                            .formatted(user.name(), address);
+        }
+        return grantsWriting("#", TopicDenials::coversAllTopics)
+                ? null
+                : "user '%s' may not write to all topics, so dead letters to exchange '%s' need a dead letter routing key"
+                        .formatted(user.name(), exchange);
+    }
+
+    private boolean grantsWriting(String address, Predicate<AccessRule> counted) {
+        return security.granted(user, host, Operation.WRITE, ResourceType.TOPIC, address, counted);
+    }
+
+    private static boolean coversAllTopics(AccessRule rule) {
+        String pattern = rule.pattern();
+        return switch (rule.patternType()) {
+            case LITERAL -> pattern.equals("*");
+            case PREFIX -> pattern.isEmpty();
+            case FILTER -> pattern.equals("#") || pattern.equals("+/#");
+            case REGEX -> ALL_TOPICS.contains(pattern);
+        };
     }
 
     /** Returns true if a rule denies the user to write an address. This compiles the rules. */

@@ -107,9 +107,14 @@ public final class Access {
         }
     }
 
-    /** Checks that a new queue's dead letters cannot reveal a topic that the user is denied. */
-    void deadLetterTo(AmqpConnection client, String exchange) {
-        refuseIf(denials(client).refusalOfDeadLetters(exchange));
+    /**
+     * Checks that a new queue's dead letters neither reveal a topic that the user is denied, nor
+     * reach one that it may not write.
+     */
+    void deadLetterTo(AmqpConnection client, String exchange, @Nullable Object routingKey) {
+        TopicDenials denials = denials(client);
+        refuseIf(denials.refusalOfDeadLetters(exchange));
+        refuseIf(denials.missingDeadLetterRight(exchange, routingKey));
     }
 
     /** Like {@link #deadLetterTo}, for the messages that a new binding adds to a queue. */

@@ -61,7 +61,9 @@ public final class Topology {
         if (exchange != null) {
             access.readQueue(client, wanted.name());
             access.writeExchange(client, String.valueOf(exchange.value()));
-            access.deadLetterTo(client, String.valueOf(exchange.value()));
+            FieldValue key = wanted.arguments().get("x-dead-letter-routing-key");
+            access.deadLetterTo(
+                    client, String.valueOf(exchange.value()), key == null ? null : key.value());
         }
         return host.declare(wanted, loop(client))
                 .thenApply(

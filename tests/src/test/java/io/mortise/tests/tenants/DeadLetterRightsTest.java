@@ -1,0 +1,136 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.tenants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.tenants.Account.Device;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Dead letters enter only the topics that the creator of their queue or policy may write. */
+@Tag("system")
+class DeadLetterRightsTest extends TenantFixture {
+    /** Creates a user who may use all queues and exchanges, but only the topic "orders". */
+    private Account clerk(String tenant) {
+        Account clerk = new Account("clerk@" + tenant, tenant).create(broker, "none");
+        for (String right : List.of("queue *", "exchange *", "topic orders", "cluster *")) {
+            command(
+                    0,
+                    "acl add --tenant %s --user %s --resource %s"
+                            .formatted(tenant, clerk.name(), right));
+        }
+        return clerk;
+    }
+
+    /** Declares a queue whose messages expire at once. With an empty key, they keep their own. */
+    private static Channel relay(Connection connection, String queue, String exchange, String key)
+            throws IOException {
+        var arguments =
+                new HashMap<String, Object>(
+                        Map.of("x-message-ttl", 0, "x-dead-letter-exchange", exchange));
+        if (!key.isEmpty()) {
+            arguments.put("x-dead-letter-routing-key", key);
+        }
+        Channel channel = connection.createChannel();
+        channel.queueDeclare(queue, true, false, false, arguments);
+        return channel;
+    }
+
+    @Test
+    void aNewQueueNeedsTheRightToItsTopic() throws Exception {
+        Account boss = tenant("shop");
+        try (Connection owner = boss.amqp(broker);
+                Connection clerk = clerk("shop").amqp(broker);
+                Device device =
+                        boss.mqtt(broker, "watch").subscribe("orders/#").subscribe("wages/#")) {
+            assertThatThrownBy(() -> relay(clerk, "q", "amq.topic", "wages.may"))
+                    .hasStackTraceContaining("may not write to wages/may");
+            assertThatThrownBy(() -> relay(clerk, "q", "amq.topic", ""))
+                    .hasStackTraceContaining("need a dead letter routing key");
+
+            publish(relay(clerk, "q", "amq.topic", "orders.late"), "", "q", "allowed");
+            assertThat(device.receiveUntil("allowed")).containsExactly("allowed");
+
+            relay(owner, "wages.may", "amq.topic", "");
+            publish(relay(clerk, "wages.may", "amq.topic", ""), "", "wages.may", "existing");
+            assertThat(device.receiveUntil("existing")).containsExactly("existing");
+        }
+    }
+
+    @Test
+    void aNewPolicyNeedsTheRightToItsTopic() throws Exception {
+        tenant("mill");
+        Account clerk = clerk("mill");
+        String policy =
+                "{'name': 'p', 'pattern': '.*', 'definition': {'dead-letter-exchange': 'amq.topic',"
+                        + " 'dead-letter-routing-key': 'wages'}}";
+        assertThat(call(clerk, 401, "PUT", "/api/policies/mill/p", policy))
+                .contains("may not write to wages");
+        assertThat(call(clerk, 403, "PUT", "/topology/policies", policy))
+                .contains("may not write to wages");
+        call(clerk, 201, "PUT", "/api/policies/mill/p", policy.replace("wages", "orders"));
+    }
+
+    @Test
+    void boundAndAlternateExchangesReachQueuesButNotTheTopic() throws Exception {
+        Account boss = tenant("farm");
+        try (Connection clerk = clerk("farm").amqp(broker);
+                Device device = boss.mqtt(broker, "watch").subscribe("wages/#")) {
+            Channel channel = clerk.createChannel();
+            channel.exchangeDeclare("bound", "fanout");
+            channel.exchangeBind("amq.topic", "bound", "");
+            channel.exchangeDeclare(
+                    "alternate", "fanout", false, false, Map.of("alternate-exchange", "amq.topic"));
+            channel.queueDeclare("dead", true, false, false, Map.of());
+            channel.queueBind("dead", "amq.topic", "wages.#");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(clerk, "dead", true, letters);
+            for (String name : List.of("bound", "alternate")) {
+                publish(relay(clerk, name, name, "wages.may"), "", name, name);
+            }
+            Await.until("both dead letters", () -> letters.size() == 2);
+
+            device.publish("wages/may", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("end");
+        }
+    }
+
+    @Test
+    void rabbitMqPermissionsSufficeButDoNotOpenTheTopicsOfOtherExchanges() throws Exception {
+        Account root = new Account("root", "default").create(broker, "administrator");
+        call(root, 201, "PUT", "/api/vhosts/post", "");
+        call(
+                root,
+                201,
+                "PUT",
+                "/api/topic-permissions/post/root",
+                "{'exchange': 'amq.topic', 'write': '^news', 'read': '.*'}");
+        try (Connection connection = root.amqp(broker, "post")) {
+            Channel channel = relay(connection, "relay", "amq.topic", "");
+            channel.queueBind("relay", "amq.fanout", "");
+            channel.queueDeclare("private", true, false, false, Map.of());
+            channel.queueDeclare("dead", true, false, false, Map.of());
+            channel.queueBind("dead", "amq.topic", "#");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(connection, "dead", true, letters);
+
+            publish(channel, "amq.fanout", "amq%2Edefault.private", "letter");
+
+            Await.until("the dead letter", () -> letters.contains("letter"));
+            assertThat(channel.basicGet("private", true)).isNull();
+        }
+    }
+}

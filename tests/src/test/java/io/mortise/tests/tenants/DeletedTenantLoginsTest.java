@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.rabbitmq.client.Connection;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +50,7 @@ class DeletedTenantLoginsTest {
                         .formatted(service.getAddress().getPort());
         broker =
                 EmbeddedBroker.builder(data)
-                        .plugins("storage-segment", "auth-http", "protocol-mqtt")
+                        .plugins("storage-segment", "auth-http", "protocol-mqtt", "protocol-amqp")
                         .config(config)
                         .start();
     }
@@ -129,5 +131,23 @@ class DeletedTenantLoginsTest {
 
         addRule("barn");
         connect("barn");
+    }
+
+    @Test
+    void deletingATenantClosesTheConnectionsOfItsExternalUsers() throws Exception {
+        asOwner(broker, 200, "PUT /tenants/mill", "");
+        try (Connection other = new Account("mill", "mill").amqp(broker)) {
+            // The second deletion finds the marker of the first.
+            for (int i = 0; i < 2; i++) {
+                asOwner(broker, 200, "PUT /tenants/acme", "");
+                Connection connection = new Account("acme", "acme").amqp(broker);
+                System.gc();
+
+                asOwner(broker, 200, "DELETE /tenants/acme", "");
+
+                Await.until("the closed connection", () -> !connection.isOpen());
+            }
+            assertThat(other.createChannel().isOpen()).isTrue();
+        }
     }
 }

@@ -362,9 +362,17 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     }
 
     @Override
-    public boolean granted(Principal principal, String host, Operation operation, ResourceType type, String name, Predicate<AccessRule> counted) {
+    public boolean granted(
+            Principal principal,
+            String host,
+            Operation operation,
+            ResourceType type,
+            String name,
+            Predicate<AccessRule> counted) {
         Grants grants = grants(principal);
-        return principal.isBroker() || grants.rules.granted(principal, grants.groups, host, operation, type, name, counted);
+        return principal.isBroker()
+                || grants.rules.granted(
+                        principal, grants.groups, host, operation, type, name, counted);
     }
 
     /** Returns true if the messages at an address may be copies of those that a user is denied. */
@@ -551,6 +559,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         unblockOnEveryNode(Membership.user(it.name()));
                 case DefinitionPut it when it.plugin().equals(Tenants.OWNER) ->
                         version.incrementAndGet(); // Isolation changes who may enter.
+                case DefinitionPut it when it.plugin().equals(DeletedTenants.OWNER) ->
+                        revoked.addAll(externalUsers(after, new TenantId(it.name())));
                 default -> {} // unrelated to security
             }
         }
@@ -565,6 +575,13 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             Set<Principal> told = Set.copyOf(revoked);
             listeners.forEach(listener -> listener.revoked(told));
         }
+    }
+
+    /** Returns the users of a tenant who may be logged in on this node, and are not stored. */
+    private List<Principal> externalUsers(MetadataImage image, TenantId tenant) {
+        return logins.admitted().of(tenant).stream()
+                .filter(it -> image.users().find(new UserKey(tenant, it.name())) == null)
+                .toList();
     }
 
     /** A removed user has groups again only after a login, which may have been on another node. */

@@ -24,7 +24,7 @@ final class DeletedTenants {
     private static final int MAX_MARKERS = 10_000;
 
     /** The owner of the definitions. No plugin can have this id. */
-    private static final String OWNER = "$deleted-tenants";
+    static final String OWNER = "$deleted-tenants";
 
     /** The kind of the deleted tenant. The names are stored. */
     enum Kind {

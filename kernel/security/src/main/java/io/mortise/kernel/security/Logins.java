@@ -73,6 +73,7 @@ final class Logins {
     private final Predicate<Principal> inDeletedTenant;
     private final LoginListener welcome;
     private final boolean anonymous;
+    private final AdmittedUsers admitted = new AdmittedUsers();
     private final AtomicInteger waiting = new AtomicInteger();
     private final Counter accepted;
     private final Counter recognized;
@@ -127,6 +128,10 @@ final class Logins {
     private static Counter authentications(Metrics metrics, String outcome) {
         String help = "Authentication attempts with credentials, by outcome";
         return metrics.counter("mortise_security_authentications_total", help, "outcome", outcome);
+    }
+
+    AdmittedUsers admitted() {
+        return admitted;
     }
 
     VerifiedCredentials remembered() {
@@ -492,7 +497,7 @@ final class Logins {
                             ? memberships.required(admission, source, true)
                             : required;
             if (wanted == null || isSatisfiedBy(memberships.use(user), wanted)) {
-                admit(verdict, admission, wanted != null);
+                admit(admission, wanted != null);
                 return;
             }
             var _ =
@@ -501,9 +506,9 @@ final class Logins {
                             .whenCompleteAsync(
                                     (_, failure) -> {
                                         if (failure == null) {
-                                            admit(verdict, admission, true);
+                                            admit(admission, true);
                                         } else if (required == null) {
-                                            admit(verdict, admission, false);
+                                            admit(admission, false);
                                         } else {
                                             reject(refusal(failure));
                                         }
@@ -526,9 +531,11 @@ final class Logins {
             refuse(credentials, refusal, executor, () -> callback.completed(null, refusal));
         }
 
-        private void admit(Verdict verdict, Admission admission, boolean hasMembership) {
+        private void admit(Admission admission, boolean hasMembership) {
             accepted.add(1);
-            Principal principal = admission.principal();
+            // Recorded before the last check, so a tenant's deletion either fails that check or
+            // finds the user.
+            Principal principal = admitted.intern(admission.principal());
             boolean local = judge != null && judge.externalCalls() == null;
             if (local && !hasMembership && !admission.runsOut() && !principal.anonymous()) {
                 remembered.remember(mac, principal, changes);
@@ -540,7 +547,10 @@ final class Logins {
                         if (isUserUnchanged(principal)
                                 && !inDeletedTenant.test(principal)
                                 && !(hasMembership && isRevoked(principal))) {
-                            tell(callback, verdict);
+                            callback.completed(
+                                    new Admission(
+                                            principal, admission.lifeMillis(), admission.groups()),
+                                    null);
                         } else {
                             queue();
                         }

@@ -95,6 +95,27 @@ public interface MemoryBudget {
     Registration charge(long bytes);
 
     /**
+     * Reserves memory like {@link #reserve}, for a large message that a queue delivers. Deliveries
+     * have their own pool, because a publisher with an open transaction may keep its memory until
+     * it gets its next delivery.
+     */
+    default Reservation reserveDelivery(long bytes, Executor loop, Holder holder) {
+        return reserve(bytes, loop, holder);
+    }
+
+    /** Accounts for an unsent delivery like {@link #charge}, in the pool for deliveries. */
+    default Registration chargeDelivery(long bytes) {
+        return charge(bytes);
+    }
+
+    /** Returns true if {@link #reserveDelivery} would grant these bytes immediately. */
+    default boolean hasDeliveryRoom(long bytes) {
+        try (Registration probe = tryReserve(bytes)) {
+            return probe != null;
+        }
+    }
+
+    /**
      * Returns how many more bytes unsent responses may occupy. The result is zero or negative if
      * slow consumers have exhausted the pool, and a consumer should then get only the minimum that
      * lets it make progress. Responses have their own pool, so that consumers and publishers never

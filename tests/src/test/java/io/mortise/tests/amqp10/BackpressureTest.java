@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp10;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import com.rabbitmq.client.Channel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,21 +67,38 @@ class BackpressureTest extends Amqp10Fixture {
     }
 
     @Test
-    void aTransactionThatHoldsTheMemoryOfItsNextDeliveryIsRolledBack() {
+    void aJmsTransactionReceivesWhilePublishersHoldAllMemory() {
         JMSContext plain = jms();
         JMSContext mover = jms(JMSContext.SESSION_TRANSACTED, "jms.forceSyncSend=true");
         Queue queue = plain.createQueue("moved");
-        MemoryBudget memory = broker.broker().memory();
         plain.createProducer().send(queue, new byte[1 << 20]);
         mover.createProducer().send(queue, new byte[8 << 20]);
-        for (long bytes = 16 << 20; bytes >= 1024; bytes /= 2) {
-            for (Registration taken; (taken = memory.tryReserve(bytes)) != null; ) {
-                closeLater(taken);
-            }
-        }
+exhaustPublishPool();
+
         assertThat(mover.createConsumer(queue).receiveBody(byte[].class, WAIT_MILLIS))
                 .hasSize(1 << 20);
-        assertThatThrownBy(mover::commit)
-                .hasMessageContaining("memory for large messages was exhausted");
+mover.commit();
     }
+
+@Test
+void anAmqp091TransactionReceivesWhilePublishersHoldAllMemory() throws Exception {
+    declare("source", Map.of());
+    declare("target", Map.of());
+    channel.basicPublish("", "source", null, new byte[1 << 20]);
+    channel.waitForConfirmsOrDie(WAIT_MILLIS);
+    Channel mover = channel.getConnection().createChannel();
+    mover.txSelect();
+    mover.basicPublish("", "target", null, new byte[8 << 20]);
+    mover.basicQos(1); // The reply shows that the broker has read the message.
+    exhaustPublishPool();
+
+    var tag = new CompletableFuture<Long>();
+    mover.basicConsume("source", (_, it) -> tag.complete(it.getEnvelope().getDeliveryTag()), _ -> {});
+    mover.basicAck(tag.get(WAIT_MILLIS, TimeUnit.MILLISECONDS), false);
+    mover.txCommit();
+
+    assertThat(channel.basicGet("target", true).getBody()).hasSize(8 << 20);
+}
+
+private void exhaustPublishPool() { closeLater(broker.broker().memory().charge(1L << 40)); }
 }

@@ -32,6 +32,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private final TransitPool transit;
     private final TransitPool small;
     private final TransitPool beforeLogin;
+    private final TransitPool deliveries;
     private final List<TransitPool> pools;
     private final AtomicLong responseBytes = new AtomicLong();
     private final Registration sampling;
@@ -49,7 +50,8 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         this.transit = new TransitPool(transitBytes, clock);
         this.beforeLogin = new TransitPool(transitBytes / 4, clock);
         this.small = new TransitPool(transitBytes / 2, clock);
-        this.pools = List.of(transit, small, beforeLogin);
+        this.deliveries = new TransitPool(transitBytes / 2, clock);
+        this.pools = List.of(transit, small, beforeLogin, deliveries);
         registerGauges(metrics);
         this.sampling = scheduler.repeat(this::sample, SAMPLE_NANOS);
     }
@@ -109,8 +111,25 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     }
 
     @Override
+    public Reservation reserveDelivery(long bytes, Executor loop, Holder holder) {
+        return deliveries.reserve(bytes, loop, holder);
+    }
+
+    @Override
+    public Registration chargeDelivery(long bytes) {
+        return PluginResources.ofCaller().own(deliveries.charge(bytes));
+    }
+
+    @Override
+    public boolean hasDeliveryRoom(long bytes) {
+        return deliveries.hasRoom(bytes);
+    }
+
+    @Override
     public long responseRoom() {
-        return transit.limitBytes() - responseBytes.get();
+        // Deliveries use the memory for responses, but never take all of its room.
+        long deliveryBytes = Math.min(deliveries.usedBytes(), deliveries.limitBytes());
+        return transit.limitBytes() - responseBytes.get() - deliveryBytes;
     }
 
     @Override

@@ -36,7 +36,9 @@ final class TransitPool {
     private final Clock clock;
     private final SequencedSet<Claim> waiting = new LinkedHashSet<>();
     private final Set<Claim> held = new LinkedHashSet<>();
-    private long usedBytes;
+
+    /** Written under the lock. Every fetch reads it, so reading takes no lock. */
+    private volatile long usedBytes;
 
     TransitPool(long limitBytes, Clock clock) {
         this.limitBytes = limitBytes;
@@ -51,7 +53,7 @@ final class TransitPool {
     }
 
     private synchronized void add(Claim claim) {
-        if (waiting.isEmpty() && fits(claim.bytes)) {
+        if (hasRoom(claim.bytes)) {
             hold(claim);
             claim.granted = true;
         } else {
@@ -59,8 +61,12 @@ final class TransitPool {
         }
     }
 
+    synchronized boolean hasRoom(long bytes) {
+        return waiting.isEmpty() && fits(bytes);
+    }
+
     synchronized @Nullable Registration tryReserve(long bytes) {
-        return waiting.isEmpty() && fits(bytes) ? charge(bytes) : null;
+        return hasRoom(bytes) ? charge(bytes) : null;
     }
 
     synchronized Registration charge(long bytes) {
@@ -96,7 +102,7 @@ final class TransitPool {
         return usedBytes <= limitBytes / 8 || bytes <= limitBytes - usedBytes;
     }
 
-    private void hold(Claim claim) {
+    private synchronized void hold(Claim claim) {
         usedBytes += claim.bytes;
         claim.periodStartNanos = clock.nanoTime();
         held.add(claim);
@@ -119,7 +125,7 @@ final class TransitPool {
         return limitBytes;
     }
 
-    synchronized long usedBytes() {
+    long usedBytes() {
         return usedBytes;
     }
 

@@ -191,6 +191,19 @@ final class BrokerMemoryTest {
         assertThat(memory.responseRoom()).isEqualTo(10 * MB);
     }
 
+    @Test
+    void deliveriesAndPublishersDoNotWaitForEachOther() {
+        try (Registration _ = memory.charge(12 * MB)) {
+            assertThat(memory.hasDeliveryRoom(5 * MB)).isTrue();
+        }
+        try (Registration _ = memory.chargeDelivery(12 * MB)) {
+            assertThat(memory.hasDeliveryRoom(0)).isFalse();
+            assertThat(memory.responseRoom()).isEqualTo(5 * MB);
+            assertThat(reserve("publisher", 10).isGranted()).isTrue();
+        }
+        assertThat(memory.responseRoom()).isEqualTo(10 * MB);
+    }
+
     private Reservation reserve(String name, long megabytes) {
         return memory.reserve(megabytes * MB, Runnable::run, new Recorder(name));
     }

@@ -44,7 +44,7 @@ final class DeliveryMemory implements MemoryBudget.Holder {
         Reservation known = reservation;
         if (known == null || (known.isGranted() && bytes > reservedBytes)) {
             release();
-            known = executor.services().memory().reserve(bytes, executor::execute, this);
+            known = executor.services().memory().reserveDelivery(bytes, executor::execute, this);
             known.received(Long.MAX_VALUE);
             reservedBytes = bytes;
             serial++;

@@ -194,7 +194,7 @@ final class PopQueue {
     /** Charges a poll's messages to the memory budget until its leases are durable. */
     void answerAfter(CompletionStage<Void> leased, Poll poll) {
         if (poll.bytes() > MemoryBudget.SMALL_BYTES) {
-            Registration charge = services.broker().memory().charge(poll.bytes());
+            Registration charge = services.broker().memory().chargeDelivery(poll.bytes());
             charges.add(charge);
             leased.thenRun(() -> discharge(charge));
         }

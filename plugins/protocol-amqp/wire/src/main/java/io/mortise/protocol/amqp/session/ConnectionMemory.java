@@ -263,7 +263,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /**
      * Counts a delivery that was just written until the socket has taken it. Queues hand out no
-     * large message while the pool is exhausted, which bounds these bytes.
+     * large message while the pool for deliveries is exhausted, which bounds these bytes.
      */
     public void delivered(int bytes) {
         if (bytes > MemoryBudget.SMALL_BYTES) {
@@ -273,7 +273,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** Counts an unsent delivery until the result is closed, exactly once. */
     public Registration chargeDelivery(int bytes) {
-        Registration memory = budget.charge(bytes);
+        Registration memory = budget.chargeDelivery(bytes);
         unsentDeliveries++;
         return () -> {
             unsentDeliveries--;
@@ -283,22 +283,21 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** Returns true if the pool has no room for a delivery of this size now. */
     public boolean isShortOf(int bytes) {
-        return bytes > MemoryBudget.SMALL_BYTES && !isAvailable(bytes);
+        return bytes > MemoryBudget.SMALL_BYTES && !budget.hasDeliveryRoom(bytes);
     }
 
-    private boolean isAvailable(long bytes) {
-        Registration probe = budget.tryReserve(bytes);
-        if (probe != null) {
-            probe.close();
+    private boolean isPublishPoolExhausted() {
+        try (Registration probe = budget.tryReserve(0)) {
+            return probe == null;
         }
-        return probe != null;
     }
 
     /** Called each second. Returns true if the client keeps others waiting without progress. */
     boolean tick() {
         int granted = waiting != null && waiting.open ? openClaims - 1 : openClaims;
         boolean excused = connection.isHeldBack() && !connection.loop().isLowOnDisk();
-        if (unsentDeliveries == 0 && (granted == 0 || excused)) {
+        boolean holdsClaims = granted > 0 && !excused;
+        if (unsentDeliveries == 0 && !holdsClaims) {
             secondsHolding = 0;
             return false;
         }
@@ -310,7 +309,9 @@ public final class ConnectionMemory implements Overdraft.Borrower {
             secondsHolding = 0;
             transferredBefore = transferred;
         }
-        return ++secondsHolding > PERIOD_SECONDS && !isAvailable(0);
+        return ++secondsHolding > PERIOD_SECONDS
+                && ((holdsClaims && isPublishPoolExhausted())
+                        || (unsentDeliveries > 0 && !budget.hasDeliveryRoom(0)));
     }
 
     /** The reason for which a connection is closed after {@link #tick} returned true. */

@@ -55,7 +55,6 @@ final class Amqp10Connection extends AmqpConnection {
     private final List<Session> accepting = new ArrayList<>();
     private final TransactionTable transactions = new TransactionTable();
     private boolean held;
-    private boolean transferredSinceTick;
     private long bytesWhileHeld;
 
     Amqp10Connection(Connection accepted, LoopServices services, Events events) {
@@ -256,7 +255,6 @@ final class Amqp10Connection extends AmqpConnection {
 
     /** Counts a transfer of a publisher. */
     void countTransfer(int bytes) {
-        transferredSinceTick = true;
         bytesWhileHeld += bytes;
         if (held && bytesWhileHeld > MAX_BYTES_WHILE_HELD) {
             pause(PUBLISHING);
@@ -275,13 +273,6 @@ final class Amqp10Connection extends AmqpConnection {
             accepting.get(i).flushAccepted();
         }
         accepting.clear();
-    }
-
-    @Override
-    protected int due(int now) {
-        transactions.tick(transferredSinceTick || isHeldBack());
-        transferredSinceTick = false;
-        return super.due(now);
     }
 
     // Closing

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.protocol.amqp.handler.TracedPublisher;
 import io.mortise.protocol.amqp.host.Targets;
-import io.mortise.protocol.amqp.session.ConnectionLoop;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.Reason;
@@ -15,7 +14,6 @@ import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.record.Header;
-import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.transaction.Transaction;
 
 import org.apache.qpid.protonj2.types.transport.AmqpError;
@@ -34,13 +32,10 @@ import java.util.concurrent.CompletionStage;
  * the commit fail.
  */
 final class LocalTransaction {
-    private static final int MAX_STALL_SECONDS = 5;
-
     private final Amqp10Connection connection;
     private final List<Publication> publications = new ArrayList<>();
     private final List<SentDelivery> deliveries = new ArrayList<>();
     private long bytes;
-    private int stalledTicks;
     private @Nullable ConditionException failure;
 
     LocalTransaction(Amqp10Connection connection) {
@@ -91,29 +86,6 @@ final class LocalTransaction {
         if (failure == null) {
             failure = cause;
             releasePublications();
-        }
-    }
-
-    /**
-     * Fails a large transaction that has stopped growing while the broker's memory is exhausted.
-     * Its client may be waiting for a delivery that needs this very memory.
-     *
-     * @param sending whether the client is sending, or is held back
-     */
-    void tick(boolean sending) {
-        boolean stalled =
-                !sending
-                        && failure == null
-                        && connection
-                                .memory()
-                                .isShortOf((int) Math.min(bytes, MemoryBudget.SMALL_BYTES + 1));
-        stalledTicks = stalled ? stalledTicks + 1 : 0;
-        if (stalledTicks > MAX_STALL_SECONDS * ConnectionLoop.TICKS_PER_SECOND) {
-            fail(
-                    new ConditionException(
-                            AmqpError.RESOURCE_LIMIT_EXCEEDED,
-                            "it held %s bytes for %s s while the broker's memory for large messages was exhausted; commit sooner"
-                                    .formatted(bytes, MAX_STALL_SECONDS)));
         }
     }
 

@@ -51,11 +51,6 @@ final class TransactionTable {
         }
     }
 
-    /** See {@link LocalTransaction#tick}. */
-    void tick(boolean sending) {
-        transactions.values().forEach(it -> it.tick(sending));
-    }
-
     private static long number(@Nullable Binary id) {
         return id == null || id.getLength() != Long.BYTES
                 ? 0

@@ -2,15 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp10;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import com.rabbitmq.client.Channel;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.rabbitmq.client.Channel;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.spi.Registration;
-import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
 import io.mortise.tests.cluster.SingleNode;
 
@@ -25,7 +23,10 @@ import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A publisher is held back without stopping the consumers of its connection. */
@@ -55,11 +56,9 @@ class BackpressureTest extends Amqp10Fixture {
         client.attach(WireClient.sender(0, new Target().setAddress("work")));
         client.attach(WireClient.receiver(1, new Source().setAddress("work")));
         usableBytes.set(100 << 20);
-        do {
-            Thread.sleep(20);
-            client.publish(0, new AmqpValue<>("job"));
-            client.send(client.window(10).setEcho(true));
-        } while (client.expect(Flow.class).getIncomingWindow() > 0);
+        Await.until(
+                "a closed window", Duration.ofMillis(20), () -> windowAfterPublish(client) == 0);
+
         client.send(client.credit(1, 0, 1));
         assertThat(client.expect(Transfer.class).getHandle()).isOne();
         usableBytes.set(PLENTY);
@@ -73,32 +72,44 @@ class BackpressureTest extends Amqp10Fixture {
         Queue queue = plain.createQueue("moved");
         plain.createProducer().send(queue, new byte[1 << 20]);
         mover.createProducer().send(queue, new byte[8 << 20]);
-exhaustPublishPool();
+        exhaustPublishPool();
 
         assertThat(mover.createConsumer(queue).receiveBody(byte[].class, WAIT_MILLIS))
                 .hasSize(1 << 20);
-mover.commit();
+        mover.commit();
     }
 
-@Test
-void anAmqp091TransactionReceivesWhilePublishersHoldAllMemory() throws Exception {
-    declare("source", Map.of());
-    declare("target", Map.of());
-    channel.basicPublish("", "source", null, new byte[1 << 20]);
-    channel.waitForConfirmsOrDie(WAIT_MILLIS);
-    Channel mover = channel.getConnection().createChannel();
-    mover.txSelect();
-    mover.basicPublish("", "target", null, new byte[8 << 20]);
-    mover.basicQos(1); // The reply shows that the broker has read the message.
-    exhaustPublishPool();
+    @Test
+    void anAmqp091TransactionReceivesWhilePublishersHoldAllMemory() throws Exception {
+        declare("source", Map.of());
+        declare("target", Map.of());
+        channel.basicPublish("", "source", null, new byte[1 << 20]);
+        channel.waitForConfirmsOrDie(WAIT_MILLIS);
+        Channel mover = channel.getConnection().createChannel();
+        mover.txSelect();
+        mover.basicPublish("", "target", null, new byte[8 << 20]);
+        mover.basicQos(1); // The reply shows that the broker has read the message.
+        exhaustPublishPool();
 
-    var tag = new CompletableFuture<Long>();
-    mover.basicConsume("source", (_, it) -> tag.complete(it.getEnvelope().getDeliveryTag()), _ -> {});
-    mover.basicAck(tag.get(WAIT_MILLIS, TimeUnit.MILLISECONDS), false);
-    mover.txCommit();
+        var tag = new CompletableFuture<Long>();
+        mover.basicConsume(
+                "source", (_, it) -> tag.complete(it.getEnvelope().getDeliveryTag()), _ -> {});
+        mover.basicAck(tag.get(WAIT_MILLIS, TimeUnit.MILLISECONDS), false);
+        mover.txCommit();
 
-    assertThat(channel.basicGet("target", true).getBody()).hasSize(8 << 20);
-}
+        assertThat(channel.basicGet("target", true).getBody()).hasSize(8 << 20);
+    }
 
-private void exhaustPublishPool() { closeLater(broker.broker().memory().charge(1L << 40)); }
+    private void exhaustPublishPool() {
+        closeLater(broker.broker().memory().charge(1L << 40));
+    }
+
+    private static long windowAfterPublish(WireClient client) {
+        return assertDoesNotThrow(
+                () -> {
+                    client.publish(0, new AmqpValue<>("job"));
+                    client.send(client.window(10).setEcho(true));
+                    return client.expect(Flow.class).getIncomingWindow();
+                });
+    }
 }

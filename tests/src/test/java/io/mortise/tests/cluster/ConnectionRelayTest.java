@@ -83,7 +83,9 @@ class ConnectionRelayTest {
     }
 
     private void stop() {
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     private int port(int node, String listener) {

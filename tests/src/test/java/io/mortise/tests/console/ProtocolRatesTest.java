@@ -3,6 +3,7 @@
 package io.mortise.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,8 @@ import java.util.stream.Stream;
 @Tag("system")
 @Timeout(400)
 class ProtocolRatesTest {
+    private static final Duration POLL_PAUSE = Duration.ofMillis(500);
+
     /** Publishes one message and receives it. */
     private interface RoundTrip {
         void run() throws Exception;
@@ -142,30 +146,29 @@ class ProtocolRatesTest {
     private static void assertCounted(BrokerProcess broker, String protocol, RoundTrip roundTrip)
             throws Exception {
         var api = new AdminClient(broker);
-        int sent = 0;
-        JsonNode flow;
-        do {
-            roundTrip.run();
-            sent++;
-            Thread.sleep(500);
-            flow = api.call("GET", "/topics/orders/flow");
-            assertThat(sent).as("messages sent without rates in %s", flow).isLessThan(120);
-        } while (!hasAllRates(flow.path("protocols")) || !hasAllRates(flow.path("clients")));
+        List<JsonNode> flows = new ArrayList<>();
+        Await.until(
+                "the rates of " + protocol,
+                POLL_PAUSE,
+                () -> {
+                    assertDoesNotThrow(roundTrip::run);
+                    JsonNode latest =
+                            assertDoesNotThrow(() -> api.call("GET", "/topics/orders/flow"));
+                    flows.add(latest);
+                    return hasAllRates(latest.path("protocols"))
+                            && hasAllRates(latest.path("clients"));
+                });
+        JsonNode flow = flows.getLast();
         assertThat(flow.path("protocols").findValuesAsText("protocol")).containsExactly(protocol);
         assertThat(flow.path("clients").findValuesAsText("protocol")).containsOnly(protocol);
 
-        int expected = sent;
+        int expected = flows.size();
         for (String direction : List.of("in", "out")) {
             String metric =
                     "mortise_topic_"
                             + direction
                             + "_messages_total{tenant=\"default\",topic=\"orders\"}";
-            Await.until(
-                    metric,
-                    () -> {
-                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
-                        return api.metric(metric) >= expected;
-                    });
+            Await.until(metric, POLL_PAUSE, () -> api.metric(metric) >= expected);
             assertThat(api.metric(metric)).isEqualTo(expected);
         }
     }

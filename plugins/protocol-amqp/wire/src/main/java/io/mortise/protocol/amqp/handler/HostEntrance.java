@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public final class HostEntrance {
     private static final Logger LOG = LoggerFactory.getLogger(HostEntrance.class);
 
-    /** How long connection.open waits for a broker that is starting. */
+    /** The maximum time that a new connection waits for the broker to finish starting. */
     private static final int START_WAIT_MILLIS = 60_000;
 
     private static final int START_POLL_MILLIS = 100;

@@ -3,6 +3,7 @@
 package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -11,7 +12,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.cluster.ClusterProcesses;
 
+import jakarta.jms.JMSContext;
+
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +107,25 @@ class OlderClusterDataTest {
     void aSingleNodeOfAnEarlierReleaseBecomesACluster() throws Exception {
         FixtureFiles.unzip(KEPT.resolveSibling("0.5.0.zip"), directory.resolve("node-0/data"));
         checkWithoutNodeZero();
+    }
+
+    @Test
+    void amqp10IsRefusedUntilAllMembersAreUpgraded() throws Exception {
+        FixtureFiles.unzip(KEPT.resolve("0.6.0.zip"), directory);
+        try (var cluster =
+                new ClusterProcesses(
+                        directory, NODES.size(), OlderDataTest.CONFIG, ELECTION_TIMEOUT)) {
+            cluster.restart(0);
+            cluster.restart(1);
+            int port = ready(cluster, cluster.awaitActive()).amqpPort();
+            var factory =
+                    new JmsConnectionFactory(
+                            "amqp://127.0.0.1:" + port + "?jms.connectTimeout=60000");
+
+            try (JMSContext jms = factory.createContext()) {
+                assertThatThrownBy(jms::start).hasMessageContaining("feature level 15");
+            }
+        }
     }
 
     private void checkWithoutNodeZero() throws Exception {

@@ -26,9 +26,12 @@ import io.mortise.spi.testing.Await;
 import io.mortise.tests.memory.RawClients.Http;
 import io.mortise.tests.memory.RawClients.Kafka;
 
+import jakarta.jms.JMSContext;
+
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.rocketmq.shaded.com.google.protobuf.ByteString;
 import org.apache.rocketmq.shaded.grpc.netty.NettyChannelBuilder;
 import org.apache.rocketmq.shaded.io.grpc.ManagedChannel;
@@ -98,6 +101,30 @@ final class MemoryBudgetTest {
         threads.shutdownNow();
         client.shutdownNow();
         broker.close();
+    }
+
+    @Test
+    void aFullHeapRefusesDelayedMessagesInJmsTransactions() {
+        var factory =
+                new JmsConnectionFactory(
+                        "amqp://127.0.0.1:"
+                                + broker.port("amqp")
+                                + "?jms.forceSyncSend=true&jms.connectTimeout=60000");
+        try (JMSContext jms = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            var queue = jms.createQueue("later");
+            var delaying = jms.createProducer().setDeliveryDelay(3_600_000);
+            delaying.send(queue, "accepted");
+            jms.commit();
+
+            liveBytes = 90 << 20;
+            Await.until("a full heap", () -> broker.broker().memory().isFull());
+
+            assertThatThrownBy(() -> delaying.send(queue, "refused"))
+                    .hasMessageContainingAll("a delayed message", "amqp:resource-limit-exceeded");
+            jms.rollback();
+            jms.createProducer().send(queue, "not delayed");
+            jms.commit();
+        }
     }
 
     @Test

@@ -112,4 +112,35 @@ class JmsRightsTest extends TenantFixture {
             assertThat(other.receiveNoWait()).isNull();
         }
     }
+
+    @Test
+    void delayedMessagesOfATransactionCountAsStoredBytes() {
+        var tenant = LimitedTenant.create(broker, "dock");
+        try (JMSContext jms =
+                jms(tenant.account(), JMSContext.SESSION_TRANSACTED, "&jms.forceSyncSend=true")) {
+            Queue queue = jms.createQueue("later");
+            var delaying = jms.createProducer().setDeliveryDelay(3_600_000);
+            delaying.send(queue, "accepted");
+            jms.commit();
+
+            tenant.fill(broker);
+
+            assertThatThrownBy(() -> delaying.send(queue, "refused"))
+                    .hasMessageContaining("amqp:resource-limit-exceeded");
+        }
+    }
+
+    @Test
+    void otherDelayedMessagesCountAsDelayedBytes() {
+        var tenant = LimitedTenant.create(broker, "pier");
+        tenant.limit(broker, "delayed.bytes", 1);
+        try (JMSContext jms = jms(tenant.account())) {
+            Queue queue = jms.createQueue("later");
+            var delaying = jms.createProducer().setDeliveryDelay(3_600_000);
+            delaying.send(queue, "accepted");
+
+            assertThatThrownBy(() -> delaying.send(queue, "refused"))
+                    .hasMessageContaining("amqp:resource-limit-exceeded");
+        }
+    }
 }

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.v10;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.handler.TracedPublisher;
 import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
@@ -48,6 +49,10 @@ final class LocalTransaction {
             throw failure;
         }
         check(publication, targets);
+        if (PublishMapping.isDelayed(publication.properties())) {
+            // It will wait in its queue with a timer, outside the limits of held messages.
+            connection.loop().usage().admit("a delayed message", ReplyCode.RESOURCE_ERROR);
+        }
         int headerBytes = publication.properties().asBuffer().readableBytes();
         for (Header header : publication.properties().logHeaders()) {
             headerBytes += header.value().length;

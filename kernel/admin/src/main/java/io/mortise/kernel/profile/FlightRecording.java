@@ -65,7 +65,7 @@ final class FlightRecording {
     private final DiskFileLayer files;
     private final CallTree cpu = new CallTree();
     private final CallTree nativeCalls = new CallTree();
-    private final CallTree allocation = new CallTree();
+    private final AllocationSamples allocation = new AllocationSamples();
     private final ThreadNameMask threadNames = new ThreadNameMask();
 
     /** Uses a private directory, which the caller deletes afterwards. */
@@ -161,7 +161,7 @@ final class FlightRecording {
         switch (event.getEventType().getName()) {
             case EXECUTION -> cpu.add(event.getStackTrace(), 1);
             case NATIVE -> nativeCalls.add(event.getStackTrace(), 1);
-            case ALLOCATION -> allocation.add(event.getStackTrace(), event.getLong("weight"));
+            case ALLOCATION -> allocation.add(event);
             default -> {}
         }
     }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 
 @Timeout(120)
 @Tag("system")
@@ -46,6 +48,32 @@ class ProfilerTest {
         } finally {
             busy.interrupt();
             busy.join();
+        }
+    }
+
+    @Test
+    void doesNotCountWhatWasAllocatedBeforeTheRecording() throws Exception {
+        var warm = new CountDownLatch(1);
+        Thread busy = Thread.ofPlatform().start(() -> allocateMuchThenLittle(warm));
+        try (var profiler = new Profiler(new DiskFileLayer(folder))) {
+            warm.await();
+            assertThat(profiler.record(Duration.ofSeconds(2)).allocation().hottest())
+                    .filteredOn(it -> it.name().endsWith("allocateMuchThenLittle"))
+                    .singleElement()
+                    .satisfies(it -> assertThat(it.value()).isLessThan(2L << 30));
+        } finally {
+            busy.interrupt();
+            busy.join();
+        }
+    }
+
+    private void allocateMuchThenLittle(CountDownLatch warm) {
+        for (int megabytes = 0; !Thread.currentThread().isInterrupted(); megabytes++) {
+            garbage = new byte[1 << 20];
+            if (megabytes > 4_096) {
+                warm.countDown();
+                LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+            }
         }
     }
 

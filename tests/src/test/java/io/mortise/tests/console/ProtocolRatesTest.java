@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
@@ -83,6 +84,34 @@ class ProtocolRatesTest {
                             assertThat(subscription.nextMessage(timeout)).isNotNull();
                         });
             }
+        }
+    }
+
+    @Test
+    void theCatchAllFlowHasDivertedPublishersButNotRefusedOnes(@TempDir Path folder)
+            throws Exception {
+        try (var broker = new BrokerProcess(folder).start();
+                var clients = new RealClients(broker)) {
+            var api = new AdminClient(broker);
+            broker.command("topic", "create", "a.b");
+            var refused = clients.mqtt("refused");
+            var diverted = clients.mqtt("diverted");
+            Await.until(
+                    "the diverted publisher",
+                    () -> {
+                        for (int i = 0; i < 20; i++) {
+                            refused.publishWith().topic("__mortise_missing/x").send();
+                        }
+                        // This name collides with a.b.
+                        diverted.publishWith().topic("a_b/x").qos(MqttQos.AT_LEAST_ONCE).send();
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+                        List<String> names =
+                                api.call("GET", "/topics/mqtt/flow")
+                                        .path("clients")
+                                        .findValuesAsText("name");
+                        assertThat(names).doesNotContain("refused");
+                        return names.contains("diverted");
+                    });
         }
     }
 

@@ -103,10 +103,11 @@ public final class LoadSampler implements Registration {
                 }
             }
         }
+        Map<String, Long> diverted = divertedMessages(uses, reports);
         Map<TopicId, TopicTraffic> traffic = new HashMap<>();
         for (TrafficReport report : reports) {
             for (TopicUse use : report.topics()) {
-                Topic topic = topicOf(use);
+                Topic topic = topicOf(use, diverted.getOrDefault(use.tenant(), 0L));
                 if (topic != null) {
                     add(
                             uses,
@@ -132,10 +133,36 @@ public final class LoadSampler implements Registration {
         }
     }
 
-    private @Nullable Topic topicOf(TopicUse use) {
+    /** Returns how many more messages each tenant's catch-all topic stored than were sent to it. */
+    private static Map<String, Long> divertedMessages(
+            Map<Key, Use> stored, List<TrafficReport> reports) {
+        Map<String, Long> surplus = new HashMap<>();
+        stored.forEach(
+                (key, use) -> {
+                    if (key.name().equals(TopicNames.CATCH_ALL)) {
+                        surplus.put(key.tenant(), use.volume().messagesIn());
+                    }
+                });
+        reports.stream()
+                .flatMap(it -> it.topics().stream())
+                .filter(it -> it.topic().equals(TopicNames.CATCH_ALL))
+                .forEach(it -> surplus.merge(it.tenant(), -it.volume().messagesIn(), Long::sum));
+        return surplus;
+    }
+
+    /**
+     * Messages for a missing topic were either refused or diverted to the catch-all topic, and the
+     * meters count both. They are taken as diverted if some were delivered, or if that topic's
+     * surplus covers half of them; logs and meters are not read at the same instant.
+     */
+    private @Nullable Topic topicOf(TopicUse use, long divertedMessages) {
         var tenant = new TenantId(use.tenant());
         Topic named = sources.topics().find(tenant, use.topic());
-        return named == null ? sources.topics().find(tenant, TopicNames.CATCH_ALL) : named;
+        boolean diverted =
+                use.volume().messagesOut() > 0 || 2 * divertedMessages >= use.volume().messagesIn();
+        return named == null && diverted
+                ? sources.topics().find(tenant, TopicNames.CATCH_ALL)
+                : named;
     }
 
     private long storedBytes(Key key) {

@@ -89,6 +89,11 @@ public final class AdminCall {
         return rights.allow(tenant(), operation, type, name);
     }
 
+    /** Returns true if the caller may see a connector. */
+    public boolean seesConnector(String name) {
+        return allows(Operation.DESCRIBE, ResourceType.CONNECTOR, name);
+    }
+
     /** Returns true if the caller may see the clients of the request's tenant. */
     boolean seesClients() {
         return rights.allowInTenant(tenant(), Operation.DESCRIBE, CallerRights.BROKER);

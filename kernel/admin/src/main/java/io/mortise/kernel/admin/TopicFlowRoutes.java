@@ -86,12 +86,7 @@ public final class TopicFlowRoutes {
         flow.put(
                 "writingConnectors",
                 load.writingConnectors().of(topic.id()).stream()
-                        .filter(
-                                it ->
-                                        call.allows(
-                                                Operation.DESCRIBE,
-                                                ResourceType.CONNECTOR,
-                                                it.name()))
+                        .filter(it -> call.seesConnector(it.name()))
                         .limit(MAX_ROWS)
                         .toList());
         flow.put(

@@ -123,12 +123,7 @@ final class ConnectorRoutes {
         return Map.of(
                 "connectors",
                 connectors.all().stream()
-                        .filter(
-                                it ->
-                                        call.allows(
-                                                Operation.DESCRIBE,
-                                                ResourceType.CONNECTOR,
-                                                it.name()))
+                        .filter(it -> call.seesConnector(it.name()))
                         .map(this::row)
                         .toList());
     }

@@ -5,8 +5,6 @@ package io.mortise.kernel.connector.service;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.TopicReaders;
-import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
 
 /**
  * Readers of a topic that are connectors. They do not prevent its deletion, as in Kafka Connect.
@@ -24,8 +22,6 @@ interface ReadingConnectors extends TopicReaders {
 
     /** Returns true if the connector belongs on the page and the caller may see it. */
     default boolean isListed(AdminCall call, Page<Reader> page, String key, String name) {
-        return page.wants(key)
-                && page.matches(name)
-                && call.allows(Operation.DESCRIBE, ResourceType.CONNECTOR, name);
+        return page.wants(key) && page.matches(name) && call.seesConnector(name);
     }
 }

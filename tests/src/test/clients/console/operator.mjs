@@ -157,8 +157,15 @@ export async function readWithRegistry(url, password) {
 export async function readProtobuf(Descriptors) {
   await open("topics/stops");
   await press("Decode");
-  await fill({ Format: "protobuf", Descriptors, "Message type": "M" });
+  await fill({ Format: "protobuf", Descriptors, "Message type": "M", "Unknown fields": "ignore" });
+  const sent = page.waitForRequest(/protobuf\/decode/);
   await submit("Apply", "decoded as protobuf");
+  assert.equal((await sent).postDataJSON().settings["unknown.fields"], "ignore");
+  const [first, last] = [
+    await main.getByLabel("Start at").boundingBox(),
+    await main.getByText("Decoded as protobuf").boundingBox(),
+  ];
+  assert.ok(Math.abs(first.y - last.y) < 10, "one row");
   await see('{"city":"Oslo"}');
 }
 

@@ -52,6 +52,7 @@ function FormatDialog({ topic, present }: { topic: string; present?: Format }) {
         .flat()
         .map((it) => [it, ""]),
     ),
+    "unknown.fields": "",
     ...present?.settings,
     name: present?.name ?? "avro",
     source: present?.settings["registry.url"] ? "registry" : "",
@@ -62,9 +63,10 @@ function FormatDialog({ topic, present }: { topic: string; present?: Format }) {
       remember(topic);
       return "Values are shown as stored";
     }
+    const keys = [...SETTINGS[source], ...(form.name === "protobuf" ? ["unknown.fields"] : [])];
     const format = {
       name: form.name,
-      settings: Object.fromEntries(SETTINGS[source].filter((it) => form[it]).map((it) => [it, form[it]])),
+      settings: Object.fromEntries(keys.filter((it) => form[it]).map((it) => [it, form[it]])),
     };
     await installIfOffered("formats");
     await decode(format, []);
@@ -131,6 +133,17 @@ function FormatDialog({ topic, present }: { topic: string; present?: Format }) {
           digits
           hint="Only if the values begin with one, as those of Confluent's serializers do."
           {...field("schema.id")}
+        />
+      )}
+      {form.name === "protobuf" && (
+        <Select
+          label="Unknown fields"
+          hint="Fields of a value that its schema lacks."
+          options={[
+            ["", "reject the value"],
+            ["ignore", "ignore the fields"],
+          ]}
+          {...field("unknown.fields")}
         />
       )}
     </FormDialog>

@@ -72,7 +72,7 @@ function Selector({ selection, topic: { name, partitions } }: { selection: Selec
     });
   };
   return (
-    <form class="toolbar" onSubmit={show}>
+    <form class="toolbar dense" onSubmit={show}>
       <Select label="Start at" options={[["", "newest"], "oldest", "offset", "time"]} {...field("start")} />
       {form.start === "offset" && <Input label="Offset" required digits {...field("at")} />}
       {form.start === "time" && <Input label="Time" required type="datetime-local" {...field("time")} />}

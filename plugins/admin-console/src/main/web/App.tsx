@@ -22,6 +22,7 @@ import { NewConnector } from "./pages/ConnectorForm";
 import { Nodes, Unavailable } from "./pages/Nodes";
 import { Overview } from "./pages/Overview";
 import { Plugins } from "./pages/Plugins";
+import { Profile } from "./pages/Profile";
 import { Queries } from "./pages/Queries";
 import { Queue, Queues } from "./pages/Queues";
 import { Retained } from "./pages/Retained";
@@ -108,6 +109,7 @@ const SECTIONS: Section[] = [
   { id: "storage", group: "Broker", label: "Disks and alarms", list: Storage, ofBroker: true },
 
   { id: "plugins", group: "Broker", label: "Plugins", list: Plugins, ofBroker: true },
+  { id: "profile", group: "Broker", label: "Profile", list: Profile, ofBroker: true },
   { id: "audit", group: "Broker", label: "Audit log", list: Audit, ofBroker: true },
 ];
 

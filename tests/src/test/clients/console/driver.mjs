@@ -16,6 +16,7 @@ import * as manual from "./manual.mjs";
 import * as messages from "./messages.mjs";
 import * as operations from "./operations.mjs";
 import * as operator from "./operator.mjs";
+import * as profile from "./profile.mjs";
 import * as queries from "./queries.mjs";
 import * as walks from "./walks.mjs";
 
@@ -30,6 +31,7 @@ const steps = {
   ...messages,
   ...operations,
   ...operator,
+  ...profile,
   ...queries,
   ...walks,
 };

@@ -57,6 +57,7 @@ const PAGES = [
   "plugins",
   "users",
   "charts",
+  "profile",
   "audit",
 ];
 

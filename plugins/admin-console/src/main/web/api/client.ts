@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { Store } from "../store";
+import { toBase64 } from "../text/bytes";
 import { loginNotice, session } from "./session";
 
 export type Query = Record<string, string | number | boolean | null | undefined>;
@@ -74,6 +75,23 @@ export async function getAs<T>(authorization: string, resource: string, signal?:
   // Without "omit", the browser would answer a refusal with a password dialog of its own.
   const init: RequestInit = { signal, credentials: "omit", headers: { Authorization: authorization } };
   return parse(await (await send(url(resource, { tenant: null }), init, "")).text());
+}
+
+/** Returns the Authorization header for a password, or for an admin token if there is no user. */
+export function authorizationOf({ user, secret }: { user: string; secret: string }): string {
+  return user ? `Basic ${toBase64(new TextEncoder().encode(`${user}:${secret}`))}` : `Bearer ${secret.trim()}`;
+}
+
+/** Like `getAs`, for any method. A request without a body is still sent if the tab closes. */
+export async function requestAs<T>(authorization: string, method: string, resource: string, body?: object): Promise<T> {
+  const headers = { Authorization: authorization, "Content-Type": "application/json" };
+  const init: RequestInit = { method, headers, credentials: "omit", body: JSON.stringify(body), keepalive: !body };
+  return (await send(url(resource, { tenant: null }), init, "")).json();
+}
+
+/** Returns the role of the node that serves the console. A single node has none. */
+export async function nodeRole(signal: AbortSignal): Promise<string | undefined> {
+  return (await (await send("health/live", { signal }, "")).json()).role;
 }
 
 /** A request with a body, which is JSON unless it is a file, that changes nothing on show. */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { type ApiError, change, getAs, path } from "../api/client";
+import { type ApiError, authorizationOf, change, getAs, path } from "../api/client";
 import {
   type BrokerNode,
   type Cluster,
@@ -13,7 +13,6 @@ import {
 } from "../api/cluster";
 import { type Loaded, pause, REFRESH_MILLIS, useTask } from "../api/hooks";
 import { actsAs } from "../api/session";
-import { toBase64 } from "../text/bytes";
 import { bytes, count } from "../text/format";
 import { confirm, useSubmit } from "../ui/dialogs";
 import { Input, useForm } from "../ui/fields";
@@ -157,9 +156,7 @@ function LocalView() {
   const [loaded, setLoaded] = useState<Loaded<Cluster>>({});
   const { busy, error, submit } = useSubmit();
   const authorize = async () => {
-    const header = form.user
-      ? `Basic ${toBase64(new TextEncoder().encode(`${form.user}:${form.secret}`))}`
-      : `Bearer ${form.secret.trim()}`;
+    const header = authorizationOf(form);
     setLoaded({ data: await getAs<Cluster>(header, "/cluster") });
     setAuthorization(header);
   };

@@ -20,6 +20,7 @@ const PATHS = {
   plugins: "M9 3v5M15 3v5M6 8h12v4a6 6 0 0 1-12 0zM12 18v3",
   users: "M12 3a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM4 21a8 7 0 0 1 16 0",
   charts: "M3 4v16h18M7 15l4-5 3 3 6-7",
+  profile: "M3 5h18M3 10h11M18 10h3M3 15h7M3 20h3",
   manual: "M12 6L3 4v14l9 2 9-2V4zM12 6v14",
   audit: "M6 3h9l4 4v14H6zM10 12h5M10 16h5",
   menu: "M4 6h16M4 12h16M4 18h16",

@@ -127,7 +127,7 @@ final class ConsoleTest {
             }
             assertThat(jar.getPath("console/licences.txt"))
                     .content()
-                    .contains("preact", "uplot", "MIT");
+                    .contains("preact", "uplot", "chart.js", "MIT");
         }
         browser.step("firstVisit");
     }

@@ -51,12 +51,13 @@ class NodesPageTest {
                 browser.step("logInByLink", Browser.token(survivor.command("console")));
                 browser.step("aClusterInSync", active);
                 browser.step("pagesNameTheirNode", active);
+                String token = Files.readString(survivor.data().resolve("admin.token"));
+                browser.step("recordProfile", "(passive)", token.strip());
                 browser.step("plugin", ExamplePlugin.JAR, ExamplePlugin.nextVersion(folder));
                 browser.step("anEngineIsRemovedButNotStopped");
                 cluster.kill(killed);
                 browser.step("aNodeIsDown", killed);
                 browser.step("aMemberIsRemoved", (active + 2) % 3, killed);
-                String token = Files.readString(survivor.data().resolve("admin.token"));
                 browser.step(
                         "theActiveNodeDies",
                         cluster.node(active).pid(),

@@ -3,6 +3,7 @@
 package io.mortise.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -96,11 +97,17 @@ class ProtocolRatesTest {
             broker.command("topic", "create", "a.b");
             var refused = clients.mqtt("refused");
             var diverted = clients.mqtt("diverted");
+            refused.connect();
+            diverted.connect();
             Await.until(
                     "the diverted publisher",
                     () -> {
                         for (int i = 0; i < 20; i++) {
-                            refused.publishWith().topic("__mortise_missing/x").send();
+                            var publish =
+                                    refused.publishWith()
+                                            .topic("__mortise_missing/x")
+                                            .qos(MqttQos.AT_LEAST_ONCE);
+                            assertThatThrownBy(publish::send).hasMessageContaining("PUBACK");
                         }
                         // This name collides with a.b.
                         diverted.publishWith().topic("a_b/x").qos(MqttQos.AT_LEAST_ONCE).send();

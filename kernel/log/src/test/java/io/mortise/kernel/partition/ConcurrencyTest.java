@@ -9,6 +9,7 @@ import io.mortise.kernel.partition.MemoryEngine.Failure;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -132,6 +133,31 @@ final class ConcurrencyTest {
         }
         assertThat(metrics.gauge("mortise_partition_unwritten_bytes")).isZero();
         assertThat(metrics.gauge("mortise_partition_ring_bytes")).isLessThanOrEqualTo(192 << 10);
+    }
+
+    @Test
+    void batchesOfDurabilityMemoryAreWrittenAlthoughNothingWaitsForThem() {
+        FakeTopic fast = new FakeTopic().with(Durability.MEMORY);
+        Partition log =
+                host.open(new LogId(fast.tenant(), fast.id(), PARTITIONS, 0), fast, 0)
+                        .toCompletableFuture()
+                        .join();
+        for (int i = 0; i < 40; i++) {
+            assertThat(
+                            log.append(
+                                            Batches.by(1, 0, i, "x"),
+                                            -1,
+                                            Origin.CLIENT,
+                                            AckLevel.DURABLE,
+                                            Runnable::run,
+                                            null)
+                                    .refusal())
+                    .isNull();
+            while (metrics.gauge("mortise_partition_unwritten_bytes") > 0) {
+                Thread.yield();
+            }
+        }
+        assertThat(metrics.count("mortise_partition_written_bytes_total")).isPositive();
     }
 
     @Test

@@ -49,6 +49,11 @@ public final class EngineWriter implements Runnable {
      */
     private static final int MAX_RESTS = 4;
 
+    /** The time for which batches of durability {@code MEMORY} may wait for a common round. */
+    private static final long LINGER_NANOS = 10_000_000;
+
+    private static final long MAX_LINGER_BYTES = 64 << 10;
+
     private static final long REPLICA_ROUND_NANOS = 100_000_000;
     private static final long REPLICA_POLL_NANOS = 5_000_000;
     private static final long REPLICA_SLOW_POLL_NANOS = 25_000_000;
@@ -78,6 +83,13 @@ public final class EngineWriter implements Runnable {
 
     private final ConcurrentLinkedQueue<Detachment> detachments = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
+
+    /** True while the writer will start a round by itself within {@link #LINGER_NANOS}. */
+    private volatile boolean lingering;
+
+    /** Set by each wake-up since the last round began, except those that can wait. */
+    private volatile boolean urgent;
+
     private volatile boolean stopped;
     private volatile boolean inRound;
     private volatile long roundStartNanos;
@@ -222,8 +234,24 @@ public final class EngineWriter implements Runnable {
         } while (!dirty.compareAndSet(top, log));
     }
 
-    /** Wakes the writer thread if it is parked. */
+    /** Ensures a round for batches whose acknowledgements and readers do not wait for it. */
+    void wakeSoon() {
+        if (unwrittenBytes.get() > Math.min(MAX_LINGER_BYTES, unwrittenBound / 4)) {
+            wake();
+        } else if (!lingering) {
+            unpark();
+        }
+    }
+
+    /** Makes the writer start its next round at once. */
     void wake() {
+        if (!urgent) {
+            urgent = true;
+        }
+        unpark();
+    }
+
+    private void unpark() {
         Thread thread = asleep;
         if (thread != null) {
             asleep = null; // avoids repeated unpark calls
@@ -270,8 +298,12 @@ public final class EngineWriter implements Runnable {
                 if (replicated) {
                     awaitReplicaRound();
                 }
+                boolean awaited = urgent;
+                urgent = false;
                 if (!runOnce()) {
                     sleep();
+                } else if (!awaited && !replicated && !hasWork()) {
+                    linger();
                 } else if (!replicated && rest.shouldPause(records)) {
                     rest.run();
                 }
@@ -300,6 +332,17 @@ public final class EngineWriter implements Runnable {
             boolean trickle = unwrittenBytes.get() < enough / 64;
             pollNanos = trickle ? REPLICA_SLOW_POLL_NANOS : REPLICA_POLL_NANOS;
         }
+    }
+
+    /** Saves each append of a trickle the cost of waking this thread. */
+    private void linger() {
+        lingering = true;
+        asleep = Thread.currentThread();
+        if (!urgent && !stopped) {
+            LockSupport.parkNanos(this, LINGER_NANOS);
+        }
+        asleep = null;
+        lingering = false;
     }
 
     private void sleep() {

@@ -590,10 +590,15 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             dispatcher.fire();
         }
         if (!into.duplicate()) {
+            boolean committed = offsets.highWatermark() >= into.endOffset();
             if (policy.writesUncommitted()) {
-                target.wake();
+                if (committed && level != AckLevel.WRITTEN) {
+                    target.wakeSoon();
+                } else {
+                    target.wake();
+                }
             }
-            if (offsets.highWatermark() >= into.endOffset()) {
+            if (committed) {
                 listener.changed();
             } else {
                 listener.appended();

@@ -143,6 +143,21 @@ public final class SubscriptionIndex<V, M> {
         return match;
     }
 
+    /**
+     * Returns the cached match of an address if {@link #match} would have to rebuild it, else null.
+     */
+    public @Nullable M outdated(byte[] address, int length) {
+        MatchCache.Entry<V, M> entry =
+                last != null && last.is(address, length)
+                        ? last
+                        : cache.find(address, length, MatchCache.hash(address, length));
+        if (entry == null) {
+            return null;
+        }
+        last = entry;
+        return entry.current(version) ? null : entry.match;
+    }
+
     private static boolean is(byte[] filter, int from, int to, char wildcard) {
         return to - from == 1 && filter[from] == wildcard;
     }

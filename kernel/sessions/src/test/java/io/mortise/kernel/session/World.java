@@ -67,6 +67,7 @@ final class World {
     final Map<String, Long> counters = new HashMap<>();
     final List<Executor> loops = new ArrayList<>();
     final Random random;
+    int accessChecks;
     final Metrics metrics = new Counters();
 
     /** The broker node through which most clients connect, or null. */
@@ -343,6 +344,7 @@ final class World {
                 Operation operation,
                 ResourceType type,
                 String name) {
+            accessChecks++;
             return !denied.contains(operation + " " + name);
         }
 

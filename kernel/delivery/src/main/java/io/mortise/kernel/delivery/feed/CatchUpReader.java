@@ -415,7 +415,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         if (handedOut || over || finished.contains(record.offset())) {
             return null;
         }
-        Target target = feed.owner().match(record).targetOf(taker);
+        Target target = feed.owner().target(record, taker);
         return target == null || !target.allowed() ? null : target.forMessage(record);
     }
 

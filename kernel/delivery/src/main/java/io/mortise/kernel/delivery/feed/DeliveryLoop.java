@@ -36,6 +36,7 @@ import java.util.Set;
  */
 public final class DeliveryLoop {
     private static final int CACHED_MATCHES = 8192;
+    private static final int MANY_TARGETS = 64;
 
     private final DeliveryServices services;
     private final TenantId tenant;
@@ -193,7 +194,7 @@ public final class DeliveryLoop {
         index.add(bound.filter().text().getBytes(UTF_8), bound);
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {
-            interest.add(bound.filter());
+            interest.add(bound);
         }
         feeds.add(bound.filter());
         services.filters().add(tenant, bound.filter());
@@ -207,7 +208,7 @@ public final class DeliveryLoop {
         }
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {
-            interest.remove(bound.filter());
+            interest.remove(bound);
         }
         feeds.remove(bound.filter());
     }
@@ -245,7 +246,10 @@ public final class DeliveryLoop {
 
     Match match(RecordView record) {
         AddressBuffer address = record.addressBytes();
-        Match match = index.match(address.bytes(), address.length());
+        return prepared(index.match(address.bytes(), address.length()), record);
+    }
+
+    private Match prepared(Match match, RecordView record) {
         if (match.targets().length > 0) {
             match.prepare(record, services.security());
         }
@@ -254,9 +258,23 @@ public final class DeliveryLoop {
 
     /**
      * Returns the subscriber's delivery options for a message, or null if no subscription matches.
+     *
+     * <p>Each session that resumes outdates the cached matches of its filters. If it rebuilt those
+     * that have many subscribers, a fleet that has missed one broadcast would need quadratic time
+     * to reconnect.
      */
     public @Nullable Target target(RecordView record, Subscriber subscriber) {
-        return match(record).targetOf(subscriber);
+        AddressBuffer address = record.addressBytes();
+        Match outdated = index.outdated(address.bytes(), address.length());
+        Interest own =
+                outdated != null && outdated.targets().length > MANY_TARGETS
+                        ? keepers.get(subscriber)
+                        : null;
+        Match match =
+                own != null && own.hasFewFilters()
+                        ? prepared(own.match(record.address().toString()), record)
+                        : match(record);
+        return match.targetOf(subscriber);
     }
 
     /** Delivers a message that is not stored in a log to the live subscribers of this loop. */

@@ -5,44 +5,54 @@ package io.mortise.kernel.delivery.feed;
 
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
+import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /** The filters of a subscriber that keeps its position. Confined to its event loop. */
 final class Interest {
-    /**
-     * The number of times each filter was added. Immutable while there is only one, to save heap.
-     */
-    private Map<AddressFilter, Integer> filters = Map.of();
+    private static final int FEW = 32;
+
+    /** Immutable while there is only one filter, to save heap. */
+    private Set<SubscriberFilter> filters = Set.of();
 
     private int version;
 
-    void add(AddressFilter filter) {
+    void add(SubscriberFilter filter) {
         if (filters.isEmpty()) {
-            filters = Map.of(filter, 1);
+            filters = Set.of(filter);
         } else {
-            changeable().merge(filter, 1, Integer::sum);
+            changeable().add(filter);
         }
         version++;
     }
 
-    void remove(AddressFilter filter) {
-        changeable().computeIfPresent(filter, (_, count) -> count == 1 ? null : count - 1);
+    void remove(SubscriberFilter filter) {
+        changeable().remove(filter);
         version++;
     }
 
-    private Map<AddressFilter, Integer> changeable() {
-        filters = filters instanceof LinkedHashMap ? filters : new LinkedHashMap<>(filters);
+    private Set<SubscriberFilter> changeable() {
+        filters = filters instanceof LinkedHashSet ? filters : new LinkedHashSet<>(filters);
         return filters;
+    }
+
+    boolean hasFewFilters() {
+        return filters.size() <= FEW;
+    }
+
+    /** Matches an address against each filter, without the index. */
+    Match match(String address) {
+        return Match.of(
+                filters.stream()
+                        .filter(it -> FilterText.matches(it.filter().text(), address))
+                        .toList());
     }
 
     /** Returns a number that changes whenever a filter is added or removed. */
@@ -55,12 +65,12 @@ final class Interest {
      * read.
      */
     @Nullable Selection in(Topic topic, Partition partition, Postings postings) {
-        List<AddressFilter> here = new ArrayList<>(filters.size());
-        for (AddressFilter filter : filters.keySet()) {
-            if (TopicSelection.mayHold(topic, filter)) {
-                here.add(filter);
-            }
-        }
-        return postings.select(partition, here);
+        return postings.select(
+                partition,
+                filters.stream()
+                        .map(SubscriberFilter::filter)
+                        .filter(it -> TopicSelection.mayHold(topic, it))
+                        .distinct()
+                        .toList());
     }
 }

@@ -51,6 +51,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     private final BorrowedSessions node;
     private final long number;
     private final SessionRequest request;
+    private final boolean hasWill;
     private final ResumedState state;
     private final SessionRequests requests;
     private final Journal journal;
@@ -74,7 +75,8 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     BorrowedSession(BorrowedSessions node, SessionRequest request, Opened opened, long term) {
         this.node = node;
         this.number = opened.session();
-        this.request = request;
+        this.request = SessionConnection.withoutWill(request);
+        this.hasWill = request.will() != null;
         this.term = term;
         StoredSession stored = opened.stored();
         this.state =
@@ -253,7 +255,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     }
 
     @Override
-    public SessionPublisher publisher(SessionBackend.Client client) {
+    public SessionPublisher publisher(SessionBackend.Client client, ResumedState resumed) {
         publisher = new RemotePublisher(requireNonNull(context), requests, claims, client);
         return publisher;
     }
@@ -312,7 +314,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     @Override
     public void closing(End end) {
         nearlyCaughtUp();
-        if (end == End.NORMAL && request.will() != null) {
+        if (end == End.NORMAL && hasWill) {
             requests.send(new DiscardWill(number));
         }
     }

@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,14 +21,14 @@ import java.util.Set;
  */
 final class ExclusiveSubscriptions {
     private final SessionBackend backend;
-    private final Set<AddressFilter> current = HashSet.newHashSet(0);
+    private Set<AddressFilter> current = Collections.emptySet();
 
     /** Takes over the claims of a stored session. */
     ExclusiveSubscriptions(SessionBackend backend, List<Subscription> restored) {
         this.backend = backend;
         for (Subscription subscription : restored) {
             if (subscription.exclusive()) {
-                current.add(subscription.filter());
+                add(subscription.filter());
                 backend.retainClaim(subscription.filter());
             }
         }
@@ -40,9 +41,14 @@ final class ExclusiveSubscriptions {
         }
         Refusal refusal = backend.claim(filter);
         if (refusal == null) {
-            current.add(filter);
+            add(filter);
         }
         return refusal;
+    }
+
+    private void add(AddressFilter filter) {
+        current = current.isEmpty() ? new HashSet<>() : current;
+        current.add(filter);
     }
 
     /**

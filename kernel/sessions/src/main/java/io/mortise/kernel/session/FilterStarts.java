@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,9 +37,10 @@ final class FilterStarts {
      */
     private static final String HISTORY_MARK = "\0";
 
-    private final Map<String, Start> byFilter = new HashMap<>();
+    // Few sessions have any start, so the three collections are allocated on demand.
+    private Map<String, Start> byFilter = Collections.emptyMap();
 
-    private final Map<String, History> histories = HashMap.newHashMap(0);
+    private Map<String, History> histories = Collections.emptyMap();
 
     /**
      * The stored records that a replay from a time reads. Timestamps need not ascend, so each
@@ -55,7 +57,7 @@ final class FilterStarts {
      * Filters that were removed after newer ones were added. Their backlog is still delivered to a
      * newer filter that matches it.
      */
-    private final Set<String> replaced = HashSet.newHashSet(0);
+    private Set<String> replaced = Collections.emptySet();
 
     /**
      * The high watermarks at the time of one subscribe request, shared by its filters. Compared by
@@ -123,6 +125,7 @@ final class FilterStarts {
 
     /** Makes filters, and those that they replaced, begin no earlier than where they are now. */
     void advance(Collection<String> filters, Map<PartitionKey, Progress> reached) {
+        allocate();
         Start none = new Start(Map.of());
         Map<Start, Start> advanced = new HashMap<>();
         Stream.concat(filters.stream(), replaced.stream())
@@ -140,6 +143,7 @@ final class FilterStarts {
     }
 
     void add(Collection<String> filters, Map<PartitionKey, Long> offsets) {
+        allocate();
         Start start = new Start(offsets);
         filters.forEach(filter -> byFilter.put(filter, start));
         filters.forEach(replaced::remove);
@@ -149,11 +153,16 @@ final class FilterStarts {
     /** Withholds the records before {@code ends} that are older than a time from a filter. */
     void limitHistory(String filter, long fromMillis, Map<PartitionKey, Long> ends) {
         if (fromMillis > 0 && !ends.isEmpty()) {
+            allocate();
             histories.put(filter, new History(fromMillis, new Start(ends)));
         }
     }
 
     void addAll(FilterStarts others) {
+        if (!others.isAllocated()) {
+            return;
+        }
+        allocate();
         byFilter.putAll(others.byFilter);
         others.byFilter.keySet().forEach(replaced::remove);
         replaced.addAll(others.replaced);
@@ -172,9 +181,21 @@ final class FilterStarts {
     }
 
     void clear() {
-        byFilter.clear();
-        histories.clear();
-        replaced.clear();
+        byFilter = Collections.emptyMap();
+        histories = Collections.emptyMap();
+        replaced = Collections.emptySet();
+    }
+
+    private boolean isAllocated() {
+        return byFilter instanceof HashMap;
+    }
+
+    private void allocate() {
+        if (!isAllocated()) {
+            byFilter = HashMap.newHashMap(1);
+            histories = new HashMap<>();
+            replaced = new HashSet<>();
+        }
     }
 
     /**
@@ -259,6 +280,7 @@ final class FilterStarts {
             }
             int count = in.readInt();
             if (count == REPLACED) {
+                allocate();
                 replaced.addAll(filters);
                 return;
             }

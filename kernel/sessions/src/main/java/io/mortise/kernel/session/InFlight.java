@@ -39,16 +39,21 @@ final class InFlight {
 
     private static final int MAX_IDENTIFIER = 65_535;
 
+    private static final int[] NO_INTS = {};
+    private static final byte[] NO_BYTES = {};
+    private static final long[] NO_LONGS = {};
+    private static final @Nullable PartitionKey[] NO_PARTITIONS = {};
+
     private final int window;
-    private int[] identifiers = {};
-    private byte[] states = {};
-    private byte[] qualities = {};
-    private long[] offsets = {};
+    private int[] identifiers = NO_INTS;
+    private byte[] states = NO_BYTES;
+    private byte[] qualities = NO_BYTES;
+    private long[] offsets = NO_LONGS;
 
     /** The offsets at which the messages became visible; see {@link RecordView#visibleAt}. */
-    private long[] visibleAt = {};
+    private long[] visibleAt = NO_LONGS;
 
-    private @Nullable PartitionKey[] partitions = {};
+    private @Nullable PartitionKey[] partitions = NO_PARTITIONS;
 
     /**
      * The group consumer of each message of a shared subscription. Such a message stores its
@@ -220,7 +225,7 @@ final class InFlight {
         long[] oldVisibleAt = visibleAt;
         @Nullable PartitionKey[] oldPartitions = partitions;
         @Nullable GroupConsumer[] oldGroups = groups;
-        int length = Math.max(8, 2 * oldIds.length); // Doubling causes no new slot collisions.
+        int length = Math.max(2, 2 * oldIds.length); // Doubling causes no new slot collisions.
         identifiers = new int[length];
         states = new byte[length];
         qualities = new byte[length];

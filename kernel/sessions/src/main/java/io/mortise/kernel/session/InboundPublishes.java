@@ -55,7 +55,9 @@ final class InboundPublishes {
             LoopContext context,
             Journal journal,
             ClientPublisher publisher,
-            ResumedState resumed,
+            long incarnation,
+            long lastSequence,
+            Map<Integer, Place> unreleased,
             Runnable onEnd,
             Consumer<Refusal> onFailure) {
         this.onFailure = onFailure;
@@ -64,9 +66,9 @@ final class InboundPublishes {
         this.context = context;
         this.journal = journal;
         this.publisher = publisher;
-        this.incarnation = resumed.incarnation();
-        this.sequence = resumed.lastSequence();
-        this.resumed = new HashMap<>(resumed.inbound());
+        this.incarnation = incarnation;
+        this.sequence = lastSequence;
+        this.resumed = new HashMap<>(unreleased);
         this.resumed.keySet().forEach(identifiers::add);
     }
 

@@ -55,7 +55,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
     private final Borrower borrower;
     private final long number;
     private final long openNumber;
-    private final SessionRequest request;
+    private volatile SessionRequest request;
 
     /** Null once the claim is granted or refused. */
     private @Nullable List<Journal.Confirmation> onOpened = new ArrayList<>(1);
@@ -163,9 +163,10 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
     }
 
     @Override
-    public SessionHolder create(LocalBackend created, ResumedState state) {
+    public SessionHolder create(SessionRequest granted, LocalBackend created, ResumedState state) {
+        request = granted;
         backend = created;
-        publisher = created.publisher(this);
+        publisher = created.publisher(this, state);
         incarnation = state.incarnation();
         present = state.present();
         state.subscriptions().stream()

@@ -21,7 +21,7 @@ final class LocalBackend implements SessionBackend, Journal.Store {
     private final SessionRegistry registry;
     private final SessionConnection claim;
     private final LoopContext context;
-    private final ResumedState resumed;
+
     private final StateWriter<StoredSession> writer;
     private final Journal journal;
     private final SessionGauges.Connected counted;
@@ -30,13 +30,12 @@ final class LocalBackend implements SessionBackend, Journal.Store {
             SessionRegistry registry,
             SessionConnection claim,
             LoopContext context,
-            ResumedState resumed,
             String key,
             boolean kept) {
         this.registry = registry;
         this.claim = claim;
         this.context = context;
-        this.resumed = resumed;
+
         this.writer = registry.log().writer(context.turn);
         this.journal = new Journal(this, context.turn.loop(), key, kept);
         this.counted = registry.gauges().connected();
@@ -62,7 +61,7 @@ final class LocalBackend implements SessionBackend, Journal.Store {
     }
 
     @Override
-    public LocalPublisher publisher(SessionBackend.Client client) {
+    public LocalPublisher publisher(SessionBackend.Client client, ResumedState resumed) {
         return new LocalPublisher(registry, context, journal, resumed, client);
     }
 

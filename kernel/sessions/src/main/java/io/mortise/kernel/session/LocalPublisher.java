@@ -16,11 +16,17 @@ import io.mortise.spi.broker.Subscription;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /** Publishes for a session on the node that has the logs. */
 final class LocalPublisher implements SessionPublisher {
     private final ClientPublisher publisher;
-    private final InboundPublishes inbound;
+    private final Supplier<InboundPublishes> newInbound;
+
+    /** Null until the client uses QoS 2. */
+    private @Nullable InboundPublishes inbound;
+
     private @Nullable Runnable settled;
 
     LocalPublisher(
@@ -30,15 +36,29 @@ final class LocalPublisher implements SessionPublisher {
             ResumedState resumed,
             SessionBackend.Client client) {
         this.publisher = new ClientPublisher(context, client);
-        this.inbound =
-                new InboundPublishes(
-                        registry,
-                        context,
-                        journal,
-                        publisher,
-                        resumed,
-                        this::checkSettled,
-                        client::fail);
+        // Copied, so that a lent session does not keep the whole resumed state.
+        long incarnation = resumed.incarnation();
+        long lastSequence = resumed.lastSequence();
+        Map<Integer, StoredSession.Place> unreleased = resumed.inbound();
+        this.newInbound =
+                () ->
+                        new InboundPublishes(
+                                registry,
+                                context,
+                                journal,
+                                publisher,
+                                incarnation,
+                                lastSequence,
+                                unreleased,
+                                this::checkSettled,
+                                client::fail);
+    }
+
+    private InboundPublishes inbound() {
+        if (inbound == null) {
+            inbound = newInbound.get();
+        }
+        return inbound;
     }
 
     @Override
@@ -64,12 +84,12 @@ final class LocalPublisher implements SessionPublisher {
 
     @Override
     public void publishExactlyOnce(int identifier, Message message, PublishCallback callback) {
-        inbound.publish(publisher.id(), identifier, message, callback);
+        inbound().publish(publisher.id(), identifier, message, callback);
     }
 
     @Override
     public void release(int identifier, ReleaseCallback callback) {
-        inbound.release(identifier, callback);
+        inbound().release(identifier, callback);
     }
 
     @Override
@@ -95,7 +115,7 @@ final class LocalPublisher implements SessionPublisher {
 
     private void checkSettled() {
         Runnable then = settled;
-        if (then != null && inbound.underWay() == 0) {
+        if (then != null && (inbound == null || inbound.underWay() == 0)) {
             settled = null;
             publisher.settle(then);
         }

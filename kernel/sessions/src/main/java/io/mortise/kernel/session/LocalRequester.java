@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 /** Opens a session for a connection of this node. */
 final class LocalRequester implements SessionRequester {
     private final SessionHost host;
-    private final SessionRequest request;
 
     private @Nullable OnlineSession session;
 
@@ -30,13 +29,12 @@ final class LocalRequester implements SessionRequester {
 
     LocalRequester(
             SessionHost host,
-            SessionRequest request,
             BooleanSupplier gone,
             Receiver receiver,
             Sessions.OpenCallback callback) {
 
         this.host = host;
-        this.request = request;
+
         this.caller = new Caller(gone, receiver, callback);
     }
 
@@ -46,7 +44,7 @@ final class LocalRequester implements SessionRequester {
     }
 
     @Override
-    public SessionHolder create(LocalBackend backend, ResumedState state) {
+    public SessionHolder create(SessionRequest request, LocalBackend backend, ResumedState state) {
         Receiver receiver = requireNonNull(caller).receiver();
         session = new OnlineSession(host, backend, backend.context(), request, receiver, state);
         session.closeWithPlugin(backend::end);

@@ -73,8 +73,8 @@ final class OnlineSession
     private final PositionSaver saver;
     private final SharedSubscriptions shared;
 
-    /** Subscription changes that wait for the client's earlier publishes. */
-    private final ArrayDeque<Runnable> pendingChanges = new ArrayDeque<>(0);
+    /** Subscription changes that wait for the client's earlier publishes, or null. */
+    private @Nullable ArrayDeque<Runnable> pendingChanges;
 
     private Receiver receiver;
     private boolean started;
@@ -103,7 +103,7 @@ final class OnlineSession
         this.resumed = resumed;
         this.clientId = request.clientId().getBytes(UTF_8);
         this.inFlight = new InFlight(request.receiveMaximum());
-        this.publisher = backend.publisher(this);
+        this.publisher = backend.publisher(this, resumed);
         this.subscriptions =
                 new SessionSubscriptions(
                         this, context.delivery, PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
@@ -374,13 +374,15 @@ final class OnlineSession
     }
 
     private void changeSubscriptions(List<Subscription> asked, Runnable change) {
+        pendingChanges = pendingChanges == null ? new ArrayDeque<>(1) : pendingChanges;
         pendingChanges.add(change);
         publisher.runInOrder(this, asked, this::applyNextChange);
     }
 
     private void applyNextChange() {
-        Runnable change = pendingChanges.poll();
-        if (change != null) {
+        if (pendingChanges != null) {
+            Runnable change = pendingChanges.remove();
+            pendingChanges = pendingChanges.isEmpty() ? null : pendingChanges;
             change.run();
             countSubscriptions();
         }
@@ -677,7 +679,7 @@ final class OnlineSession
         if (closed) {
             return;
         }
-        while (!pendingChanges.isEmpty()) {
+        while (pendingChanges != null) {
             applyNextChange();
         }
         closed = true;

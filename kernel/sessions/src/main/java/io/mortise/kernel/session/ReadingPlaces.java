@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Subscription;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ final class ReadingPlaces {
     private final ResumedState resumed;
     private final Journal journal;
 
-    private Map<Feed, CatchUpReader> readers = new LinkedHashMap<>();
+    private Map<Feed, CatchUpReader> readers = Collections.emptyMap();
 
     /** The readers that are not in the merge, because they are new or have nothing to read. */
     private final ArrayList<CatchUpReader> idle = new ArrayList<>(0);
@@ -100,6 +101,7 @@ final class ReadingPlaces {
     private void add(CatchUpReader reader) {
         idle.add(reader);
         merge().reset();
+        readers = readers.isEmpty() ? new LinkedHashMap<>() : readers;
         readers.put(reader.feed(), reader);
         peakReaders = Math.max(peakReaders, readers.size());
     }
@@ -345,6 +347,8 @@ final class ReadingPlaces {
         }
         if (readers.isEmpty()) {
             merge = null;
+            readers = Collections.emptyMap();
+            idle.trimToSize();
         }
         endWaits();
         return more;

@@ -32,8 +32,8 @@ final class ResumedState {
     private final SavedPositions positions;
     private final FilterStarts filterStarts = new FilterStarts();
     private final FilterForms filterForms = new FilterForms();
-    private final Map<PartitionKey, Set<Long>> finished = new HashMap<>();
-    private final Map<Integer, Outbound> outbound = new LinkedHashMap<>();
+    private Map<PartitionKey, Set<Long>> finished = Map.of();
+    private final Map<Integer, Outbound> outbound;
     private final Map<Integer, Place> inbound;
     private final int lastIdentifier;
     private final long lastSequence;
@@ -52,6 +52,7 @@ final class ResumedState {
         this.cutOffAtMillis = stored.cutOffAtMillis;
         this.expirySeconds = expirySeconds;
         this.positions = stored.savedPositions();
+        this.outbound = stored.outbound.isEmpty() ? Map.of() : new LinkedHashMap<>();
         filterStarts.addAll(stored.filterStarts);
         filterForms.putAll(stored.filterForms);
         stored.positions.forEach(this::copy);
@@ -70,8 +71,13 @@ final class ResumedState {
 
     private void copy(PartitionKey partition, Position position) {
         for (LogPosition place : position.finished()) {
-            finished.computeIfAbsent(partition, p -> new HashSet<>()).add(place.recordOffset());
+            addFinished(partition, place.recordOffset());
         }
+    }
+
+    private void addFinished(PartitionKey partition, long offset) {
+        finished = finished.isEmpty() ? new HashMap<>() : finished;
+        finished.computeIfAbsent(partition, _ -> new HashSet<>()).add(offset);
     }
 
     private void copy(int id, @Nullable Outbound sent) {
@@ -81,7 +87,7 @@ final class ResumedState {
         outbound.put(id, sent);
         PartitionKey partition = sent.partition();
         if (partition != null) {
-            finished.computeIfAbsent(partition, p -> new HashSet<>()).add(sent.offset());
+            addFinished(partition, sent.offset());
         }
     }
 

@@ -125,7 +125,9 @@ final class RetainedDelivery {
     private final InFlight inFlight;
     private final ReadingPlaces places;
     private final PublishSequence requests;
-    private final RecordView view = new RecordView();
+
+    /** Exists only during {@link #run}, because it is large. */
+    private @Nullable RecordView view;
 
     /** The next messages to send. */
     private final ArrayDeque<Item> items = new ArrayDeque<>(0);
@@ -341,7 +343,10 @@ final class RetainedDelivery {
         } else if (!done() && !awaitsPage()) {
             session.proceed();
         }
-        view.clear();
+        if (view != null) {
+            view.clear();
+            view = null;
+        }
     }
 
     /** Sends or skips an item. Returns false if the item must wait. */
@@ -375,6 +380,7 @@ final class RetainedDelivery {
         if (bytes == null) {
             return item.gone ? SKIP : NOT_LOADED;
         }
+        view = view == null ? new RecordView() : view;
         view.load(Unpooled.wrappedBuffer(bytes), session.context().delivery.nowMillis());
         Subscription subscription = item.wish.subscription;
         int qos = Math.min(view.publishedQos(), subscription.maximumQos());
@@ -487,7 +493,10 @@ final class RetainedDelivery {
     private boolean hand(Item item, int qos) {
         int subscription = item.wish.subscription.identifier();
         int[] identifiers = subscription == 0 ? NO_IDENTIFIERS : new int[] {subscription};
-        boolean taken = session.hand(view.present(qos, true, false, item.identifier, identifiers));
+        boolean taken =
+                session.hand(
+                        Objects.requireNonNull(view)
+                                .present(qos, true, false, item.identifier, identifiers));
         if (!taken) {
             item.loaded = null; // A stalled subscriber must not pin a large message.
             return false;

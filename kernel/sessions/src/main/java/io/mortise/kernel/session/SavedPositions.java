@@ -69,7 +69,8 @@ record SavedPositions(long tableId, Map<PartitionKey, LogPosition> explicit) {
                 long offset = Varint.readLong(in);
                 long within = index < 0 ? Varint.readLong(in) : LogPosition.OUTSIDE;
                 explicit.put(
-                        new PartitionKey(topic, index < 0 ? -1 - index : index),
+                        SessionFields.shared(
+                                new PartitionKey(topic, index < 0 ? -1 - index : index)),
                         new LogPosition(offset, within));
             }
         }

@@ -27,7 +27,7 @@ interface SessionBackend {
     Journal journal();
 
     /** Creates the session's only publisher. */
-    SessionPublisher publisher(Client client);
+    SessionPublisher publisher(Client client, ResumedState resumed);
 
     SessionGroups groups();
 

@@ -34,7 +34,7 @@ final class SessionConnection implements FailedShards.Dependent {
     private final DeliveryServices services;
     private final StateLog<StoredSession> log;
     private final String key;
-    private final SessionRequest request;
+    private volatile SessionRequest request;
     private final SessionRequester requester;
     private final SessionOpening.@Nullable Adoption adoption;
     private @Nullable LoopContext context;
@@ -397,7 +397,9 @@ final class SessionConnection implements FailedShards.Dependent {
     }
 
     private void hand(LoopContext held, ResumedState state, boolean kept) {
-        session = requester.create(new LocalBackend(registry, this, held, state, key, kept), state);
+        request = withoutWill(request);
+        session =
+                requester.create(request, new LocalBackend(registry, this, held, key, kept), state);
         requester.opened();
     }
 
@@ -438,6 +440,13 @@ final class SessionConnection implements FailedShards.Dependent {
     private long willDelaySeconds() {
         Will asked = request.will();
         return asked == null ? 0 : asked.delaySeconds();
+    }
+
+    /** Returns the request for an open session, which must not keep the buffer of its will. */
+    static SessionRequest withoutWill(SessionRequest request) {
+        return request.will() == null
+                ? request
+                : LendingFrames.Connect.of(request, null).on(request.loop());
     }
 
     static void releaseWill(SessionRequest request) {

@@ -39,7 +39,16 @@ final class SessionFields {
 
     static final PartitionKey NO_PARTITION = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
 
+    private static final RecentValues<TenantId> TENANTS = new RecentValues<>();
+    private static final RecentValues<Principal> PRINCIPALS = new RecentValues<>();
+    private static final RecentValues<PartitionKey> PARTITIONS = new RecentValues<>();
+
     private SessionFields() {}
+
+    /** Returns an equal key, which other sessions may also reference. */
+    static PartitionKey shared(PartitionKey partition) {
+        return PARTITIONS.share(partition);
+    }
 
     static ByteBuf writeTopic(ByteBuf out, TopicId topic) {
         UUID uuid = topic.uuid();
@@ -56,7 +65,7 @@ final class SessionFields {
     }
 
     static PartitionKey readPartition(ByteBuf in) {
-        return PartitionKey.read(in);
+        return shared(PartitionKey.read(in));
     }
 
     static void writePositions(ByteBuf out, Map<PartitionKey, LogPosition> positions) {
@@ -152,7 +161,8 @@ final class SessionFields {
     }
 
     static Principal readPrincipal(ByteBuf in) {
-        return new Principal(new TenantId(readText(in)), readText(in), in.readBoolean());
+        TenantId tenant = TENANTS.share(new TenantId(readText(in)));
+        return PRINCIPALS.share(new Principal(tenant, readText(in), in.readBoolean()));
     }
 
     static void writeText(ByteBuf out, String text) {

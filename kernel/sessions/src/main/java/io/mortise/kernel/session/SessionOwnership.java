@@ -30,7 +30,9 @@ final class SessionOwnership {
     }
 
     private static final class Slot {
-        final ArrayDeque<Claim> waiting = new ArrayDeque<>(1);
+        /** Null unless a claim waits. */
+        @Nullable ArrayDeque<Claim> waiting;
+
         @Nullable Claim holder;
     }
 
@@ -48,6 +50,7 @@ final class SessionOwnership {
             if (holder == null) {
                 slot.holder = claim;
             } else {
+                slot.waiting = slot.waiting == null ? new ArrayDeque<>(1) : slot.waiting;
                 slot.waiting.add(claim);
                 waiters++;
             }
@@ -109,10 +112,11 @@ final class SessionOwnership {
             if (slot == null || !claim.equals(slot.holder)) {
                 return;
             }
-            next = slot.waiting.poll();
+            next = slot.waiting == null ? null : slot.waiting.poll();
             waiters -= next == null ? 0 : 1;
             slot.holder = next;
-            more = !slot.waiting.isEmpty();
+            more = slot.waiting != null && !slot.waiting.isEmpty();
+            slot.waiting = more ? slot.waiting : null;
             if (next == null) {
                 slots.remove(key);
             }
@@ -137,7 +141,7 @@ final class SessionOwnership {
         try {
             if (waiters > 0) {
                 for (Slot slot : slots.values()) {
-                    if (slot.holder != null && !slot.waiting.isEmpty()) {
+                    if (slot.holder != null && slot.waiting != null) {
                         wanted.add(slot.holder);
                     }
                 }

@@ -291,7 +291,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             BooleanSupplier gone,
             Receiver receiver,
             OpenCallback callback) {
-        open(request, new LocalRequester(this, request, gone, receiver, callback));
+        open(request, new LocalRequester(this, gone, receiver, callback));
     }
 
     void open(SessionRequest request, SessionRequester requester) {

@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Sessions.SessionRequest;
 
 import java.util.function.Consumer;
 
@@ -16,7 +17,7 @@ interface SessionRequester {
     void confirm(Consumer<Boolean> wanted);
 
     /** Creates the holder, which must not end before {@link #opened}. */
-    SessionHolder create(LocalBackend backend, ResumedState state);
+    SessionHolder create(SessionRequest request, LocalBackend backend, ResumedState state);
 
     void opened();
 

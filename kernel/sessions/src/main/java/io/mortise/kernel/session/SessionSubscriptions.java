@@ -29,7 +29,7 @@ final class SessionSubscriptions {
     private final ClientSubscriber session;
     private final DeliveryLoop delivery;
     private final int fewPartitions;
-    private final Map<String, SubscriberFilter> bounds = new HashMap<>();
+    private final Map<String, SubscriberFilter> bounds = HashMap.newHashMap(1);
 
     /** The number of filters for each literal first level. Reserved levels are not counted. */
     private final Map<String, Integer> firstLevels = HashMap.newHashMap(1);
@@ -162,7 +162,7 @@ final class SessionSubscriptions {
     private static void add(@Nullable Topic topic, Set<PartitionKey> partitions) {
         int count = topic == null || topic.internal() ? 0 : topic.partitionCount();
         for (int i = 0; i < count; i++) {
-            partitions.add(new PartitionKey(topic.id(), i));
+            partitions.add(SessionFields.shared(new PartitionKey(topic.id(), i)));
         }
     }
 

@@ -19,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +42,7 @@ final class SharedSubscriptions {
     private List<Member> members = List.of();
 
     /** Memberships that have ended but may still have unacknowledged messages. */
-    private final List<Member> former = new ArrayList<>(0);
+    private List<Member> former = Collections.emptyList();
 
     /** True if a message was rejected and must be offered again when there is capacity. */
     private boolean refused;
@@ -140,6 +141,7 @@ final class SharedSubscriptions {
         }
         members.remove(member);
         forgetFinished();
+        former = former.isEmpty() ? new ArrayList<>(1) : former;
         former.add(member);
         member.leave();
         return true;

@@ -131,14 +131,14 @@ final class StoredSession extends IncrementalState {
     String host = "";
     byte @Nullable [] will;
     long willDelaySeconds;
-    final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
+    final Map<String, Subscription> subscriptions = LinkedHashMap.newLinkedHashMap(1);
     final FilterStarts filterStarts = new FilterStarts();
     final FilterForms filterForms = new FilterForms();
 
     /** The id of the table that supplies the positions missing from {@link #positions}. */
     long tableId = PositionTable.NONE.id();
 
-    final Map<PartitionKey, Position> positions = new HashMap<>();
+    final Map<PartitionKey, Position> positions = HashMap.newHashMap(4);
     final TreeMap<Integer, Outbound> outbound = new TreeMap<>();
     int lastIdentifier;
 
@@ -240,7 +240,7 @@ final class StoredSession extends IncrementalState {
 
     /** Returns a copy of the positions. */
     SavedPositions savedPositions() {
-        Map<PartitionKey, LogPosition> explicit = new HashMap<>();
+        Map<PartitionKey, LogPosition> explicit = HashMap.newHashMap(positions.size());
         positions.forEach(
                 (partition, position) -> {
                     if (position.offset != IN_TABLE) {

@@ -22,6 +22,7 @@ import io.mortise.spi.broker.Unsubscription;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -64,7 +65,7 @@ final class Subscribing {
      * that has received all it wanted might close with the confirmation unread, and TCP would then
      * drop its last acknowledgements (RFC 1122, 4.2.2.13).
      */
-    private final Map<AddressFilter, Subscription> noted = new HashMap<>();
+    private final Map<AddressFilter, Subscription> noted;
 
     Subscribing(
             OnlineSession session,
@@ -88,6 +89,7 @@ final class Subscribing {
         this.tables = host.tables();
         this.metadata = host.metadata();
         this.exclusive = new ExclusiveSubscriptions(backend, noted);
+        this.noted = noted.isEmpty() ? Collections.emptyMap() : HashMap.newHashMap(noted.size());
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 

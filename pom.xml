@@ -1089,6 +1089,29 @@
                 <version>${jnats.version}</version>
             </dependency>
             <dependency>
+                <!-- With the remoting client; without its own Netty, its fork of RocksDB and its log files. -->
+                <groupId>org.apache.rocketmq</groupId>
+                <artifactId>rocketmq-tools</artifactId>
+                <version>${rocketmq.version}</version>
+                <exclusions>
+                    <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>io.opentelemetry</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.google.protobuf</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.squareup.okio</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.github.luben</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>at.yawk.lz4</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.yaml</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.awaitility</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.apache.tomcat</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+                    <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-proto</artifactId></exclusion>
+                    <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
                 <groupId>org.apache.pulsar</groupId>
                 <artifactId>pulsar-client</artifactId>
                 <version>${pulsar.version}</version>

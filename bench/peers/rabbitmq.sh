@@ -2,13 +2,17 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Debian's RabbitMQ as a peer, one node with its own folders and ports, and RabbitMQ's PerfTest for both sides.
-#   rabbitmq.sh start DIR PORT [CPU] | stop DIR | version | fetch LIBS | tool LIBS ARGS...
+# conda-forge's RabbitMQ as a peer, one node with its own folders and ports, and RabbitMQ's PerfTest for both sides.
+#   rabbitmq.sh install | start DIR PORT [CPU] | stop DIR | version | fetch LIBS | tool LIBS ARGS...
 # Environment: JAVA (java of JDK 11 or later), PERF_TEST_VERSION (2.22.1),
 #   RABBITMQ_FIRST_PORT (the PORT of the first node, for a node that joins its cluster)
 set -euo pipefail
 java=${JAVA:-java}
 version=${PERF_TEST_VERSION:-2.22.1}
+installed=${MORTISE_TEST_SERVERS:-$HOME/.cache/mortise-test-servers}/rabbitmq-server
+PATH=$installed/bin:$PATH
+
+install_server() { [ -f "$installed/.installed" ] || bash "$(dirname "$0")/../../.ci/servers" rabbitmq-server >&2; }
 
 fetch() { # LIBS
     [ -f "$1/.fetched-$version" ] && return 0
@@ -33,7 +37,7 @@ POM
 case ${1:-} in
     start)
         dir=$2 port=$3 cpu=${4:-}
-        bin=$(ls -d "${RABBITMQ_PROGRAM:-/usr/lib/rabbitmq/bin/rabbitmq-server}" 2> /dev/null) || { echo "RabbitMQ is missing: apt-get install rabbitmq-server" >&2; exit 2; }
+        install_server
         mkdir -p "$dir"/{data,log,home}
         printf 'listeners.tcp.1 = 127.0.0.1:%s\nlog.file.level = error\n' "$port" > "$dir/rabbitmq.conf"
         first=${RABBITMQ_FIRST_PORT:-$port}
@@ -45,7 +49,7 @@ case ${1:-} in
             RABBITMQ_LOG_BASE=$dir/log RABBITMQ_ENABLED_PLUGINS_FILE=$dir/plugins RABBITMQ_DIST_PORT=$((port + 1)) ERL_EPMD_PORT=$((first + 2)) \
             RABBITMQ_PID_FILE=$dir/pid RABBITMQ_NODE_PORT=$port ERL_EPMD_ADDRESS=127.0.0.1 \
             RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}'
-        ${cpu:+taskset -c "$cpu"} "$bin" > "$dir/out" 2>&1 &
+        ${cpu:+taskset -c "$cpu"} rabbitmq-server > "$dir/out" 2>&1 &
         for _ in $(seq 600); do
             (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null && [ -s "$dir/pid" ] && exit 0
             sleep 0.1
@@ -60,7 +64,8 @@ case ${1:-} in
         port=$(sed -n 's/^listeners.*:\([0-9]*\)$/\1/p' "$2/rabbitmq.conf")
         ERL_EPMD_PORT=$((port + 2)) epmd -kill > /dev/null 2>&1 || true
         ;;
-    version) dpkg-query -W -f 'RabbitMQ ${Version}\n' rabbitmq-server ;;
+    version) basename "$installed"/conda-meta/rabbitmq-server-* | awk -F- '{print "RabbitMQ " $3}' ;;
+    install) install_server ;;
     fetch) fetch "$2" ;;
     tool)
         libs=$2

@@ -1,7 +1,7 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# RabbitMQ's PerfTest beside Debian's RabbitMQ, and the rate at which clients declare, bind and delete durable queues.
+# RabbitMQ's PerfTest beside RabbitMQ, and the rate at which clients declare, bind and delete durable queues.
 # Both brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
 first=${FIRST_WARMUP:-15} warmup=${WARMUP:-3} seconds=${SECONDS_EACH:-4}
 peer_port=29672
@@ -59,23 +59,18 @@ amqp() { # PARTS...
 }
 
 messages() {
-    local i load side figures
+    local load
     local -A names=(["transient 1 100"]="transient, 1 pair, 100 B" ["confirmed 1 100"]="confirmed, 1 pair, 100 B" ["confirmed 4 1024"]="confirmed, 4 pairs, 1 KB")
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
     start_mortise "$broker_cpu"
     start_rabbitmq
     # RabbitMQ's JIT compiles code when it is loaded, and needs no such warm-up.
     for load in transient confirmed; do measure mortise "$first" $load 1 100 > /dev/null; done
-    for i in $(seq "$runs"); do
-        for load in "transient 1 100" "confirmed 1 100" "confirmed 4 1024"; do
-            for side in $(sides_in_turn "$i"); do
-                # shellcheck disable=SC2086 # a load is three words
-                figures=$(measure "$side" "$warmup" $load)
-                sample "$side" "${names[$load]}" "$figures"
-            done
-        done
+    for load in "transient 1 100" "confirmed 1 100" "confirmed 4 1024"; do
+        # shellcheck disable=SC2086 # a load is three words
+        pairs "${names[$load]}" measure "$warmup" $load
     done
-    heading "AMQP 0-9-1" "Beside $(bash bench/peers/rabbitmq.sh version), Debian's release, with RabbitMQ's PerfTest: pairs of a producer and a consumer on one classic queue. Transient messages have no confirms or acknowledgements. Confirmed ones are persistent, with up to 1 000 unconfirmed, and each is acknowledged. Mortise uses the durability \`DISK\`. A run lasts $seconds s, and p99 is the mean of each second's."
+    heading "AMQP 0-9-1" "Beside $(bash bench/peers/rabbitmq.sh version), with RabbitMQ's PerfTest: pairs of a producer and a consumer on one classic queue. Transient messages have no confirms or acknowledgements. Confirmed ones are persistent, with up to 1 000 unconfirmed, and each is acknowledged. Mortise uses the durability \`DISK\`. A run lasts $seconds s, and p99 is the mean of each second's."
     compare RabbitMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load RabbitMQ "$peer"
     kill_pid "$pid"
@@ -85,7 +80,7 @@ messages() {
 
 # Three nodes on each side.
 quorum() {
-    local i port load side figures nodes=() peer
+    local port load nodes=() peer
     local -A names=(["1 100"]="confirmed, 1 pair, 100 B" ["4 1024"]="confirmed, 4 pairs, 1 KB")
     source "$root/bench/suites/cluster.sh"
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
@@ -99,14 +94,9 @@ quorum() {
     done
     peer=${nodes[0]},${nodes[1]},${nodes[2]}
     measure mortise "${FIRST_WARMUP:-60}" quorum 1 100 > /dev/null
-    for i in $(seq "$runs"); do
-        for load in "1 100" "4 1024"; do
-            for side in $(sides_in_turn "$i"); do
-                # shellcheck disable=SC2086 # a load is two words
-                figures=$(measure "$side" "$warmup" quorum $load)
-                sample "$side" "${names[$load]}" "$figures"
-            done
-        done
+    for load in "1 100" "4 1024"; do
+        # shellcheck disable=SC2086 # a load is two words
+        pairs "${names[$load]}" measure "$warmup" quorum $load
     done
     for port in $((peer_port + 20)) $((peer_port + 10)) $peer_port; do
         # A node that had not joined would have written none of the queue's messages.

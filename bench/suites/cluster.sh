@@ -34,21 +34,27 @@ start_kafka_node() { # NODE
     started kafka "$1" "$(< "$work/cluster/kafka$1/pid")"
 }
 
+configure_node() { # NODE: the nodes from 3 on are broker nodes
+    local listener folder=$work/cluster/$own$1 base=$((first_ports[$own] + 90)) identity="nodeId: $1" members=peers
+    [ "$1" -lt 3 ] || identity="roles: [broker]" members=meta
+    mkdir -p "$folder/conf" "$folder/data"
+    cp "$home/conf/logging.properties" "$folder/conf/"
+    ln -s "$work/cache" "$folder/data/cache"
+    {
+        echo "$identity"
+        echo "cluster: {$members: [0@127.0.0.1:$base, 1@127.0.0.1:$((base + 100)), 2@127.0.0.1:$((base + 200))], key: '$work/cluster/$own.key'}"
+        echo "listeners:"
+        for listener in "${!port_offsets[@]}"; do echo "  $listener: {port: $(node_port "$1" "$listener")}"; done
+        echo "${more_config:-}"
+    } > "$folder/conf/mortise.yaml"
+}
+
 start_mortise_cluster() {
-    local id listener folder base=$((first_ports[$own] + 90))
+    local id
     mkdir -p "$work/cluster"
     "$home/bin/mortise" cluster key "$work/cluster/$own.key" > /dev/null
     for id in 0 1 2; do
-        folder=$work/cluster/$own$id
-        mkdir -p "$folder/conf" "$folder/data"
-        cp "$home/conf/logging.properties" "$folder/conf/"
-        ln -s "$work/cache" "$folder/data/cache"
-        {
-            echo "nodeId: $id"
-            echo "cluster: {peers: [0@127.0.0.1:$base, 1@127.0.0.1:$((base + 100)), 2@127.0.0.1:$((base + 200))], key: '$work/cluster/$own.key'}"
-            echo "listeners:"
-            for listener in "${!port_offsets[@]}"; do echo "  $listener: {port: $(node_port $id "$listener")}"; done
-        } > "$folder/conf/mortise.yaml"
+        configure_node $id
         start_mortise_node $id
     done
     leader_of $own > /dev/null
@@ -94,7 +100,7 @@ leader_of() { # SIDE
         if [ "$1" = kafka ]; then
             kafka_topics kafka --describe --topic failover | sed -nE 's/.*Leader: ([0-9]).*Isr: [0-9],[0-9],[0-9].*/\1/p' | grep . && return
         else
-            status=$(on_node 0 cluster status 2> /dev/null) || true
+            status=$(on_node 0 cluster status 2> /dev/null | awk '$1 ~ /^[0-2]$/') || true
             [ "$(grep -c ' yes ' <<< "$status")" != 3 ] || ! awk '$3 == "active" {print $1}' <<< "$status" | grep . || return 0
         fi
         sleep 0.5
@@ -104,12 +110,13 @@ leader_of() { # SIDE
 }
 
 window() { # SIDE SIZE WINDOW LINGER_MS WARMUP_SECONDS
+    local side=${1/peer/kafka}
     "$JAVA" -XX:+UseSerialGC -Xms512m -Xmx512m "${jvm_flags[@]}" -cp "$class_path" io.mortise.bench.KafkaWindow --topic=bench \
-        "--bootstrap=${cluster_servers[$1]}" "--pids=${cluster_pids[$1]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-4}"
+        "--bootstrap=${cluster_servers[$side]}" "--pids=${cluster_pids[$side]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-4}"
 }
 
 cluster_throughput() {
-    local side load i figures size in_flight linger
+    local side load size in_flight linger
     node_heap="-Xms1g -Xmx1g"
     start_mortise_cluster
     start_kafka_cluster
@@ -119,12 +126,7 @@ cluster_throughput() {
     done
     for load in "100 1 0" "100 64 0" "100 512 0" "1024 512 0" "100 50000 5" "1024 10000 5"; do
         read -r size in_flight linger <<< "$load"
-        for i in $(seq "$runs"); do
-            for side in $(sides_in_turn "$i"); do
-                figures=$(window "${side/peer/kafka}" "$size" "$in_flight" "$linger" "${WARMUP:-3}")
-                sample "$side" "$size B, $in_flight in flight, \`linger.ms=$linger\`" "$figures"
-            done
-        done
+        pairs "$size B, $in_flight in flight, \`linger.ms=$linger\`" window "$size" "$in_flight" "$linger" "${WARMUP:-3}"
     done
     heading Cluster "Beside three nodes of $(kafka_version) with three replicas, \`min.insync.replicas=2\` and \`flush.messages=1\`, so that both sides force a record before they acknowledge it. **All nodes and the client share the machine's cores and disk**, on loopback with mutual TLS between the nodes, so the figures do not predict three machines. One Java producer (\`acks=all\`, idempotent) keeps a fixed number of records in flight to 4 partitions. Every node has a heap of 1 GB, and CPU is the sum of the three. A run lasts ${SECONDS_EACH:-4} s. Leaders that Mortise elected during the whole run, including the first: $(elections)."
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'

@@ -43,6 +43,7 @@ time_start() { # SIDE PROTOCOL LOAD
 first_message() {
     local i protocol side
     local -A loads=([mqtt]="MQTT, beside mosquitto" [kafka]="Kafka with a consumer group, beside Kafka" [amqp]="AMQP, beside RabbitMQ")
+    bash bench/peers/rabbitmq.sh install
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     for i in $(seq "$runs"); do
         for protocol in mqtt kafka amqp; do

@@ -3,7 +3,6 @@
 #
 # AMQP 1.0 and JMS beside RabbitMQ 4 and Apache Artemis. All brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
 source "$root/bench/suites/amqp.sh"
-servers=${MORTISE_TEST_SERVERS:-$HOME/.cache/mortise-test-servers}
 artemis_port=28672
 
 start_artemis() { # sets artemis
@@ -36,21 +35,13 @@ jms_flow() { # BROKER CLIENT WARMUP_SECONDS
     loader -XX:TieredStopAtLevel=1 io.mortise.bench.${clients[$2]} ${targets[$1]} "--warmup=$3" "--seconds=$seconds"
 }
 
-jms_pairs() { # LOAD PEER CLIENT
-    local i side figures
-    for i in $(seq "$runs"); do
-        for side in $(sides_in_turn "$i"); do
-            figures=$(jms_flow "${side/peer/$2}" "$3" "$warmup")
-            sample "$side" "$1" "$figures"
-        done
-    done
-}
+jms_side() { jms_flow "${1/peer/$2}" "$3" "$warmup"; } # SIDE PEER CLIENT
+jms_pairs() { pairs "$1" jms_side "$2" "$3"; } # LOAD PEER CLIENT
 
 jms() {
     local artemis broker figures
-    bash .ci/servers rabbitmq-server artemis >&2
+    bash .ci/servers artemis >&2
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
-    export PATH=$servers/rabbitmq-server/bin:$PATH RABBITMQ_PROGRAM=$servers/rabbitmq-server/bin/rabbitmq-server
     start_mortise "$broker_cpu"
     start_rabbitmq
     start_artemis
@@ -61,7 +52,7 @@ jms() {
     for broker in mortise artemis; do jms_flow $broker transacted "$first" >&2; done
     jms_pairs "Qpid JMS, transactions of 100, beside Artemis" artemis transacted
     jms_pairs "Qpid JMS, beside RabbitMQ" rabbitmq jms
-    heading "AMQP 1.0" "Beside RabbitMQ 4.2 with a classic queue, and Apache Artemis 2.57 with its NIO journal and a buffer timeout of 0.2 ms. A producer and a consumer exchange persistent messages of 1 KB, with up to 1 000 unconfirmed, and each is acknowledged. The pipelined client writes many frames at once; Qpid JMS writes each by itself, and limits the rate. Mortise and Artemis force them to disk. A run lasts $seconds s."
+    heading "AMQP 1.0" "Beside $(bash bench/peers/rabbitmq.sh version) with a classic queue, and Apache Artemis 2.57 with its NIO journal and a buffer timeout of 0.2 ms. A producer and a consumer exchange persistent messages of 1 KB, with up to 1 000 unconfirmed, and each is acknowledged. The pipelined client writes many frames at once; Qpid JMS writes each by itself, and limits the rate. Mortise and Artemis force them to disk. A run lasts $seconds s."
     compare peer 'rate:messages/s:more|cpu_us:CPU, µs:less'
     figures=$(measure mortise $((2 * first)) confirmed 1 1024)
     printf '\nThe pipelined load in AMQP 0-9-1, by PerfTest, costs Mortise %s µs.\n' "$(value "$figures" cpu_us)"

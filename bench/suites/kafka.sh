@@ -99,7 +99,7 @@ check_topics() {
 }
 
 kafka() {
-    local level size acks round
+    local level size acks round runs=$close_runs
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     start_mortise "$broker_cpu"
     start_peer

@@ -12,14 +12,8 @@ nats_flow() { # SIDE MODE TOPIC WARMUP_SECONDS
 }
 
 nats_load() { # LOAD MODE TOPIC
-    local i side figures
     nats_flow mortise "$2" "$3" "$first" >&2 # nats-server has no JIT compiler to warm up
-    for i in $(seq "$runs"); do
-        for side in $(sides_in_turn "$i"); do
-            figures=$(nats_flow "$side" "$2" "$3" "$warmup")
-            sample "$side" "$1" "$figures"
-        done
-    done
+    pairs "$1" nats_flow "$2" "$3" "$warmup"
 }
 
 nats() {

@@ -17,12 +17,13 @@ load() { # SIDE NAME_SERVER_PORT BROKER_PORT PID: reads its turns, and writes th
 }
 
 rocketmq() { # [retries]
-    local loading with_retries=false
+    local loading with_retries=false durability=DISK promise="Both force every message to disk before they answer."
+    [ "${ROCKETMQ_FLUSH:-}" = SYNC_FLUSH ] || durability=OS runs=$close_runs promise="Mortise has the durability \`OS\`, so neither forces a message before it answers."
     [ "${1:-}" != retries ] || with_retries=true
     bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
     rm -f "$work"/*.turns
     mkfifo "$work"/{mortise,rocketmq}.turns
-    start_mortise $broker_cpu
+    more_config="topics: {defaults: {durability: $durability}}" start_mortise $broker_cpu
     bash bench/peers/rocketmq.sh start "$rocketmq_libs" "$work/rocketmq" $peer_name_port $peer_broker_port $broker_cpu
     pids+=("$(cat "$work/rocketmq/pid")" "$(cat "$work/rocketmq/namesrv.pid")")
     load mortise "$rocketmq_port" "$rocketmq_port" "$pid" < "$work/mortise.turns" 3> "$work/rocketmq.turns" &
@@ -32,7 +33,7 @@ rocketmq() { # [retries]
         load peer $peer_name_port $peer_broker_port "$(cat "$work/rocketmq/pid")"
     } 3> "$work/mortise.turns" < "$work/rocketmq.turns"
     wait $loading
-    heading "RocketMQ$([ "${ROCKETMQ_FLUSH:-}" != SYNC_FLUSH ] || echo ", both forcing")" "Beside Apache RocketMQ ${ROCKETMQ_VERSION:-5.5.0} with \`${ROCKETMQ_FLUSH:-ASYNC_FLUSH}\`, whose name server is not counted. Mortise forces every message to disk before it answers. RocketMQ's remoting client sends messages of 1 KB to 8 queues from 16 threads, each of which waits for the answer. A run of sends or transactions lasts $seconds s, and a run of the push consumer reads all that was sent."
+    heading "RocketMQ$([ "${ROCKETMQ_FLUSH:-}" != SYNC_FLUSH ] || echo ", both forcing")" "Beside Apache RocketMQ ${ROCKETMQ_VERSION:-5.5.0} with \`${ROCKETMQ_FLUSH:-ASYNC_FLUSH}\`, whose name server is not counted. $promise RocketMQ's remoting client sends messages of 1 KB to 8 queues from 16 threads, each of which waits for the answer. A run of sends or transactions lasts $seconds s, and a run of the push consumer reads all that was sent."
     compare RocketMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load RocketMQ "$(< "$work/rocketmq/pid")"
     kill_pid "$pid"

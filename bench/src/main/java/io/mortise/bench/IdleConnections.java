@@ -57,8 +57,7 @@ public final class IdleConnections {
 
     private static void acquire(Semaphore slots, int count) throws InterruptedException {
         if (!slots.tryAcquire(count, 30, TimeUnit.SECONDS)) {
-            System.err.println("FAILED: the broker accepts no further connection");
-            Runtime.getRuntime().halt(1);
+            Run.fail("the broker accepts no further connection");
         }
     }
 }

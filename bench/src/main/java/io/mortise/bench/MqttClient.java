@@ -19,14 +19,26 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
     private static final int PUBLISH = 3;
     private static final int PUBACK = 4;
     private static final int SUBACK = 9;
+    private static final int CLEAN_SESSION = 0x02;
+    private static final int WILL_AT_QOS_1 = 0x0C;
 
     private final String clientId;
+    private final boolean persistent;
+    private final @Nullable String willTopic;
+    private boolean sessionPresent;
+    private int lastIdentifier;
     private @Nullable ByteBuf rest;
     private @Nullable ByteBuf answer;
     private @Nullable ChannelHandlerContext context;
 
     MqttClient(String clientId) {
+        this(clientId, false, null);
+    }
+
+    MqttClient(String clientId, boolean persistent, @Nullable String willTopic) {
         this.clientId = clientId;
+        this.persistent = persistent;
+        this.willTopic = willTopic;
     }
 
     /** Called when the broker has accepted the connection. */
@@ -44,6 +56,15 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
     /** Called after all packets of one read have been handled. */
     void turnEnded() {}
 
+    /** Called when the connection has closed. By default, that fails the run. */
+    void closed() {
+        Run.fail("the broker closed " + clientId);
+    }
+
+    final boolean sessionPresent() {
+        return sessionPresent;
+    }
+
     ChannelHandlerContext context() {
         ChannelHandlerContext known = context;
         if (known == null) {
@@ -55,12 +76,14 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext active) {
         context = active;
-        byte[] id = clientId.getBytes(StandardCharsets.US_ASCII);
         ByteBuf out = active.alloc().directBuffer();
-        out.writeByte(0x10).writeByte(12 + id.length);
-        text(out, "MQTT").writeByte(4).writeByte(2).writeShort(0);
-        out.writeShort(id.length).writeBytes(id);
-        active.writeAndFlush(out);
+        int flags = (persistent ? 0 : CLEAN_SESSION) | (willTopic == null ? 0 : WILL_AT_QOS_1);
+        text(out.writeShort(0x1000), "MQTT").writeByte(4).writeByte(flags).writeShort(0);
+        text(out, clientId);
+        if (willTopic != null) {
+            text(text(out, willTopic), "offline");
+        }
+        active.writeAndFlush(out.setByte(1, out.readableBytes() - 2));
     }
 
     final void subscribe(String filter, int qos) {
@@ -68,6 +91,25 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
         out.writeByte(0x82).writeByte(5 + filter.length()).writeShort(1);
         text(out, filter).writeByte(qos);
         context().writeAndFlush(out);
+    }
+
+    /** Writes a PUBLISH of QoS 1, without a flush. */
+    final void writePublish(String topic, byte[] payload, boolean retain) {
+        ByteBuf out = context().alloc().directBuffer().writeByte(retain ? 0x33 : 0x32);
+        remainingLength(out, 4 + topic.length() + payload.length);
+        lastIdentifier = lastIdentifier % 0xFFFF + 1;
+        context()
+                .write(
+                        text(out, topic).writeShort(lastIdentifier).writeBytes(payload),
+                        context().voidPromise());
+    }
+
+    static void remainingLength(ByteBuf out, int length) {
+        int rest = length;
+        for (; rest >= 0x80; rest >>= 7) {
+            out.writeByte((rest & 0x7F) | 0x80);
+        }
+        out.writeByte(rest);
     }
 
     static ByteBuf text(ByteBuf out, String text) {
@@ -122,6 +164,7 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
                 if (in.getByte(at + 1) != 0) {
                     throw new IllegalStateException(clientId + " refused: " + in.getByte(at + 1));
                 }
+                sessionPresent = in.getBoolean(at);
                 connected();
             }
             case SUBACK -> {
@@ -164,7 +207,7 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
         if (left != null) {
             left.release();
         }
-        MqttFlow.connectionLost(clientId);
+        closed();
     }
 
     @Override

@@ -21,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Saturates an MQTT broker with pairs of clients: publisher i writes to the topic PREFIX/pi, and
@@ -42,7 +41,6 @@ public final class MqttFlow {
     private static final long LONGEST_NANOS = 60_000_000_000L;
     private static final long TICK_NANOS = 1_000_000;
     private static final int STAMPS = 1 << 16;
-    private static final AtomicBoolean DONE = new AtomicBoolean();
 
     private final EventLoop loop;
     private final Publisher[] publishers;
@@ -86,16 +84,9 @@ public final class MqttFlow {
         flow.connect(options, group);
         flow.measure(
                 options.text("pid"), options.number("warmup", 15), options.number("seconds", 15));
-        DONE.set(true);
+
         System.out.flush();
         Runtime.getRuntime().halt(0);
-    }
-
-    static void connectionLost(String clientId) {
-        if (!DONE.get()) {
-            System.err.println("FAILED: the broker closed " + clientId);
-            Runtime.getRuntime().halt(1);
-        }
     }
 
     private void connect(Options options, MultiThreadIoEventLoopGroup group) throws Exception {
@@ -252,13 +243,7 @@ public final class MqttFlow {
             int remaining = 2 + topic.length() + identifierBytes + payloadBytes;
             ByteBuf frame = io.netty.buffer.Unpooled.buffer(remaining + 5);
             frame.writeByte(0x30 | qos << 1);
-            for (int rest = remaining; ; rest >>= 7) {
-                if (rest < 0x80) {
-                    frame.writeByte(rest);
-                    break;
-                }
-                frame.writeByte(rest & 0x7F | 0x80);
-            }
+            remainingLength(frame, remaining);
             text(frame, topic);
             identifierAt = frame.writerIndex();
             payloadAt = identifierAt + identifierBytes;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Arrays;
 
 /** A NATS client for load generators, which allocates nothing for a message that it receives. */
 final class NatsClient implements AutoCloseable {
@@ -92,6 +93,10 @@ final class NatsClient implements AutoCloseable {
 
     String payload() {
         return new String(buffer, payloadStart, position - payloadStart, US_ASCII);
+    }
+
+    byte[] payloadBytes() {
+        return Arrays.copyOfRange(buffer, payloadStart, position - 2);
     }
 
     byte payloadByte(int index) {

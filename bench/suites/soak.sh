@@ -44,7 +44,7 @@ set key outside
 set xlabel "minute"
 set ylabel "latency of all protocols, ms"
 set style data lines
-plot [1:$minutes] [1:] "$results/minutes" using 1:4 title "p99.9" lw 2, "" using 1:3 title "p99" lw 2, "" using 1:2 title "p50" lw 2
+plot [0:$minutes] [1:] "$results/minutes" using 1:4 title "p99.9" lw 2, "" using 1:3 title "p99" lw 2, "" using 1:2 title "p50" lw 2
 PLOT
 }
 

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.feed.CatchUpReader;
 import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.SubscriberFilter;
 import io.mortise.kernel.delivery.feed.Target;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.LogPosition;
@@ -36,6 +37,7 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -163,6 +165,11 @@ final class OnlineSession
     @Override
     public byte @Nullable [] origin() {
         return namesItselfInRecords || subscriptions.anyNoLocal() ? clientId : null;
+    }
+
+    @Override
+    public Collection<SubscriberFilter> filters() {
+        return subscriptions.filters();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.mortise.spi.broker.Topics;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,6 +106,10 @@ final class SessionSubscriptions {
     @Nullable Subscription find(AddressFilter filter) {
         SubscriberFilter bound = bounds.get(filter.text());
         return bound == null ? null : bound.subscription();
+    }
+
+    Collection<SubscriberFilter> filters() {
+        return bounds.values();
     }
 
     int size() {

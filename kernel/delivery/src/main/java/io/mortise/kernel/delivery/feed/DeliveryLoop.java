@@ -13,6 +13,7 @@ import io.mortise.kernel.delivery.read.LogCursor;
 import io.mortise.kernel.delivery.read.LogReader;
 import io.mortise.kernel.delivery.read.ReadAheadCache;
 import io.mortise.kernel.routing.AddressBuffer;
+import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.SubscriptionIndex;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
@@ -37,6 +38,7 @@ import java.util.Set;
 public final class DeliveryLoop {
     private static final int CACHED_MATCHES = 8192;
     private static final int MANY_TARGETS = 64;
+    private static final int FEW_FILTERS = 32;
 
     private final DeliveryServices services;
     private final TenantId tenant;
@@ -194,7 +196,7 @@ public final class DeliveryLoop {
         index.add(bound.filter().text().getBytes(UTF_8), bound);
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {
-            interest.add(bound);
+            interest.add(bound.filter());
         }
         feeds.add(bound.filter());
         services.filters().add(tenant, bound.filter());
@@ -208,7 +210,7 @@ public final class DeliveryLoop {
         }
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {
-            interest.remove(bound);
+            interest.remove(bound.filter());
         }
         feeds.remove(bound.filter());
     }
@@ -266,15 +268,18 @@ public final class DeliveryLoop {
     public @Nullable Target target(RecordView record, Subscriber subscriber) {
         AddressBuffer address = record.addressBytes();
         Match outdated = index.outdated(address.bytes(), address.length());
-        Interest own =
-                outdated != null && outdated.targets().length > MANY_TARGETS
-                        ? keepers.get(subscriber)
-                        : null;
-        Match match =
-                own != null && own.hasFewFilters()
-                        ? prepared(own.match(record.address().toString()), record)
-                        : match(record);
-        return match.targetOf(subscriber);
+        if (outdated != null
+                && outdated.targets().length > MANY_TARGETS
+                && subscriber instanceof ClientSubscriber client
+                && client.filters().size() <= FEW_FILTERS) {
+            String text = record.address().toString();
+            List<SubscriberFilter> own =
+                    client.filters().stream()
+                            .filter(it -> FilterText.matches(it.filter().text(), text))
+                            .toList();
+            return prepared(Match.of(own), record).targetOf(subscriber);
+        }
+        return match(record).targetOf(subscriber);
     }
 
     /** Delivers a message that is not stored in a log to the live subscribers of this loop. */

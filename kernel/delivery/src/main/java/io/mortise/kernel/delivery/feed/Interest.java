@@ -5,54 +5,44 @@ package io.mortise.kernel.delivery.feed;
 
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
-import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicSelection;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The filters of a subscriber that keeps its position. Confined to its event loop. */
 final class Interest {
-    private static final int FEW = 32;
-
-    /** Immutable while there is only one filter, to save heap. */
-    private Set<SubscriberFilter> filters = Set.of();
+    /**
+     * The number of times each filter was added. Immutable while there is only one, to save heap.
+     */
+    private Map<AddressFilter, Integer> filters = Map.of();
 
     private int version;
 
-    void add(SubscriberFilter filter) {
+    void add(AddressFilter filter) {
         if (filters.isEmpty()) {
-            filters = Set.of(filter);
+            filters = Map.of(filter, 1);
         } else {
-            changeable().add(filter);
+            changeable().merge(filter, 1, Integer::sum);
         }
         version++;
     }
 
-    void remove(SubscriberFilter filter) {
-        changeable().remove(filter);
+    void remove(AddressFilter filter) {
+        changeable().computeIfPresent(filter, (_, count) -> count == 1 ? null : count - 1);
         version++;
     }
 
-    private Set<SubscriberFilter> changeable() {
-        filters = filters instanceof LinkedHashSet ? filters : new LinkedHashSet<>(filters);
+    private Map<AddressFilter, Integer> changeable() {
+        filters = filters instanceof LinkedHashMap ? filters : new LinkedHashMap<>(filters);
         return filters;
-    }
-
-    boolean hasFewFilters() {
-        return filters.size() <= FEW;
-    }
-
-    /** Matches an address against each filter, without the index. */
-    Match match(String address) {
-        return Match.of(
-                filters.stream()
-                        .filter(it -> FilterText.matches(it.filter().text(), address))
-                        .toList());
     }
 
     /** Returns a number that changes whenever a filter is added or removed. */
@@ -65,12 +55,12 @@ final class Interest {
      * read.
      */
     @Nullable Selection in(Topic topic, Partition partition, Postings postings) {
-        return postings.select(
-                partition,
-                filters.stream()
-                        .map(SubscriberFilter::filter)
-                        .filter(it -> TopicSelection.mayHold(topic, it))
-                        .distinct()
-                        .toList());
+        List<AddressFilter> here = new ArrayList<>(filters.size());
+        for (AddressFilter filter : filters.keySet()) {
+            if (TopicSelection.mayHold(topic, filter)) {
+                here.add(filter);
+            }
+        }
+        return postings.select(partition, here);
     }
 }

@@ -10,6 +10,7 @@ declare -A first_ports=([mortise]=18000 [older]=18500)
 own=mortise # The cluster of Mortise that the functions address: "older" is another version beside it.
 rocketmq_libs=$root/bench/target/peers/rocketmq
 node_heap=-Xmx1g
+gc_log="-Xlog:async -Xlog:gc,gc+heap:$work/cluster/gc-%p.log:utctime:filecount=0"
 
 node_port() { echo $((first_ports[$own] + 100 * $1 + port_offsets[$2])); } # NODE LISTENER
 on_node() { "$home/bin/mortise" "${@:2}" --data "$work/cluster/$own$1/data"; } # NODE COMMAND...
@@ -132,6 +133,12 @@ cluster_throughput() {
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     stop_cluster mortise
     stop_cluster kafka
+}
+
+# ZGC collects while the node works, and logs what it has marked. A class histogram would stop the node for an election timeout.
+live_mib() { # PID of a node that has the options gc_log
+    "$JAVA_HOME/bin/jcmd" -J-XX:TieredStopAtLevel=1 "$1" GC.run > /dev/null
+    awk '/ O: +Live: / {for (i = 1; $i !~ /^[0-9]+M$/; i++); live = $i + 0} END {print live}' "$work/cluster/gc-$1.log"
 }
 
 elections() { cat "$work"/cluster/mortise?.log | grep -c 'is elected in term'; }

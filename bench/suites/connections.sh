@@ -18,7 +18,7 @@ hold() { # PORT FROM TO
 
 usage() { # SIDE PID: prints the bytes of the live heap, of the resident set and of the kernel's slabs
     local heap=0
-    [ "$1" = peer ] || heap=$("$JAVA_HOME/bin/jcmd" "$2" GC.class_histogram | tee "$work/connections-heap-${#holders[@]}.txt" | live_bytes_of_histogram)
+    [ "$1" = peer ] || heap=$("$JAVA_HOME/bin/jcmd" "$2" GC.class_histogram | live_bytes_of_histogram)
     echo "$heap $(awk '/^(VmRSS|Slab):/ {printf "%.0f ", $2 * 1024}' "/proc/$2/status" /proc/meminfo)"
 }
 

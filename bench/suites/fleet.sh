@@ -55,25 +55,25 @@ timed() { # TITLE DEVICES COMMAND...
         ($4 - $1) / 1000, n * 1000 / ($4 - $1), ($5 - $2) * 1000 / n, ($6 - $3) * 1000 / n}' <<< "$before $(clocks)")"
 }
 
-# The histogram stops the node, for longer than an election timeout if the heap is large. It is kept for a look at the classes.
-live_bytes() { # NODE NAME
-    "$JAVA_HOME/bin/jcmd" "${node_pids[mortise$1]}" GC.class_histogram | tee "$work/fleet-heap-$2.txt" | live_bytes_of_histogram
-}
+active_bytes() { echo $(($(live_mib "${node_pids[mortise$active]}") << 20)); }
+broker_bytes() { "$JAVA_HOME/bin/jcmd" "${node_pids[mortise3]}" GC.class_histogram | live_bytes_of_histogram; }
 
-failovers() { # TITLE SIGNAL
-    local pauses=()
+failovers() {
+    local pauses="" connects="" killed_ms
     for _ in $(seq "$runs"); do
-        sleep "${SETTLE:-10}"
+        sleep "${SETTLE:-20}"
         tell_devices report
-        kill "-$2" "${node_pids[mortise$active]}"
-        stop_pid "${node_pids[mortise$active]}"
-        broadcast
+        killed_ms=$(date +%s%3N)
+        kill_pid "${node_pids[mortise$active]}"
+        mosquitto_pub -h 127.0.0.1 -p "$(node_port 3 mqtt)" -t telemetry/newcomer -q 1 -m here
+        connects+=", $(ratio $(($(date +%s%3N) - killed_ms)) 1000)"
         tell_devices pause
-        pauses+=("$(printf '%s\n' "${answers[@]}" | sort -n | awk 'END {printf "%.1f", $1 / 1000}')")
+        pauses+=", $(ratio "$(printf '%s\n' "${answers[@]}" | sort -n | tail -n 1)" 1000)"
         start_mortise_node "$active"
         active=$(leader_of mortise)
     done
-    row "$1" "$(printf '%s s, ' "${pauses[@]}")and no device is disconnected"
+    row "Longest wait for an acknowledgement at each \`kill -9\` of the active node" "${pauses#, } s; no device is disconnected"
+    row "Until a new client can connect" "${connects#, } s"
 }
 
 fleet() {
@@ -81,7 +81,7 @@ fleet() {
     rm -rf "$work/cluster"
     node_heap=-Xmx2g
     [ -n "${SKIP_TRAINING:-}" ] || train "$node_heap"
-    start_mortise_cluster
+    MORTISE_JAVA_OPTS="$gc_log ${MORTISE_JAVA_OPTS:-}" start_mortise_cluster
     for topic in commands telemetry status; do on_node 0 topic create $topic >&2; done
     for id in "${broker_nodes[@]}"; do
         configure_node "$id"
@@ -91,16 +91,16 @@ fleet() {
     done
     active=$(leader_of mortise)
     tell_devices connect $first
-    before=("$(live_bytes "$active" active-before)" "$(live_bytes 3 broker-before)")
+    before=("$(active_bytes)" "$(broker_bytes)")
     timed "First connect and subscribe" $added tell_devices connect $each
     broadcast # The first one warms the compilers up.
     timed "A broadcast at QoS 1, until the last device has it" $devices broadcast
     row "Resident memory" "$(rss_mib "${node_pids[mortise$active]}") MiB on the active node, and $(rss_mib "${node_pids[mortise3]}") MiB on a broker node"
-    row "Live heap for each device" "$(grouped $((($(live_bytes "$active" active) - before[0]) / added))) B on the active node, and $(grouped $((($(live_bytes 3 broker) - before[1]) / (each - first)))) B on its broker node"
-    active=$(leader_of mortise)
-    failovers "Longest wait for an acknowledgement at each \`kill -9\` of the active node" KILL
+    row "Live heap for each device" "$(grouped $((($(active_bytes) - before[0]) / added))) B on the active node, and $(grouped $((($(broker_bytes) - before[1]) / (each - first)))) B on its broker node"
+    failovers
+    broadcast
     timed "All connections are reset, their wills are published, and the devices return to a missed broadcast" $devices reconnect
-    heading "A fleet of $(grouped $devices) devices" "Each device has a persistent MQTT session, a will and one subscription, without TLS or a login. They use ${#broker_nodes[@]} broker nodes (\`-Xmx512m\`, Serial) of three members (\`$node_heap\`, ZGC). **All nodes and the load generators share the machine's cores.** During a failover, random devices publish 20 messages a second on each node, and a broadcast follows it at once."
+    heading "A fleet of $(grouped $devices) devices" "Each device has a persistent MQTT session, a will and one subscription, without TLS or a login. They use ${#broker_nodes[@]} broker nodes (\`-Xmx512m\`, Serial) of three members (\`$node_heap\`, ZGC). **All nodes and the load generators share the machine's cores.** During a failover, random devices publish 20 messages a second on each node."
     printf '| | |\n| --- | --- |\n'
     cat "$work/cluster/rows"
     cleanup

@@ -18,12 +18,6 @@ create_soak_topic() { # NAME CONFIG...
     on_node "$active" topic create "$1" --partitions 2 "${configs[@]/#/--config=}" >&2
 }
 
-# ZGC collects while the node works, and logs the size of what it has marked.
-live_mib() { # PID
-    "$JAVA_HOME/bin/jcmd" -J-XX:TieredStopAtLevel=1 "$1" GC.run > /dev/null
-    awk '/ O: +Live: / {for (i = 1; $i !~ /^[0-9]+M$/; i++); live = $i + 0} END {print live}' "$results/gc-$1.log"
-}
-
 resources() { # MINUTE: prints a row for the active node and one for a passive node
     local id pid role=active
     for id in "$active" $(((active + 1) % 3)); do
@@ -56,8 +50,7 @@ soak() {
     node_heap=-Xmx3g
     [ -n "${SKIP_TRAINING:-}" ] || train "$node_heap"
     more_config="remoteStorage: {store: directory}
-plugins: {storage-directory: {path: '$work/cluster/store'}}" \
-        MORTISE_JAVA_OPTS="-Xlog:async -Xlog:gc,gc+heap:$results/gc-%p.log:utctime:filecount=0 ${MORTISE_JAVA_OPTS:-}" start_mortise_cluster
+plugins: {storage-directory: {path: '$work/cluster/store'}}" MORTISE_JAVA_OPTS="$gc_log ${MORTISE_JAVA_OPTS:-}" start_mortise_cluster
     active=$(leader_of mortise) elected=$(elections)
     on_node "$active" plugin install protocol-nats >&2
     create_soak_topic compacted cleanup.policy=compact min.compaction.lag.ms=60000

@@ -48,6 +48,8 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
                     Reason.NOT_READY,
                     "a QoS 2 exchange was interrupted by a failover; connect again");
 
+    private record Destination(NodeStream stream, long term) {}
+
     private final BorrowedSessions node;
     private final long number;
     private final SessionRequest request;
@@ -67,6 +69,9 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
 
     /** The term of the last active node that has accepted the session. */
     private long term;
+
+    /** The stream on which the session has yet to be named, or null. */
+    private @Nullable Destination unlisted;
 
     private int notSharedCount;
     private int sharedCount;
@@ -182,8 +187,8 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         }
     }
 
-    /** Names the session on a new stream, and repeats its requests once it is accepted. */
-    void list(NodeStream stream, long activeTerm) {
+    /** Prepares to name the session on a new stream, and does so as soon as it has a request. */
+    void moveTo(NodeStream stream, long activeTerm) {
         if (returned) {
             return;
         }
@@ -196,7 +201,27 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
             abandon(UNKNOWN_OUTCOME);
             return;
         }
-        stream.call(
+        unlisted = new Destination(stream, activeTerm);
+        if (groups.filters().isEmpty()) {
+            requests.onFirstRequest(() -> list(() -> {}));
+        } else {
+            list(() -> {});
+        }
+    }
+
+    /**
+     * Names the session unless that is done, and repeats its requests once it is accepted.
+     *
+     * @param answered runs on any thread when this call has no unanswered request
+     */
+    void list(Runnable answered) {
+        Destination to = unlisted;
+        unlisted = null;
+        if (to == null || returned) {
+            answered.run();
+            return;
+        }
+        to.stream.call(
                 new Adopt(
                         number,
                         state.incarnation(),
@@ -204,18 +229,21 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
                         claims.granted(),
                         groups.filters(),
                         Connect.of(request, null)),
-                (_, refusal) ->
-                        execute(
-                                () -> {
-                                    if (refusal == null) {
-                                        term = activeTerm;
-                                        requests.resume(stream);
-                                    } else if (!refusal.equals(NodeStream.BROKEN)) {
-                                        abandon(refusal);
-                                    }
-                                }));
+                (_, refusal) -> {
+                    execute(() -> listed(to, refusal));
+                    answered.run();
+                });
         sendCounts();
         groups.rejoin();
+    }
+
+    private void listed(Destination to, @Nullable Refusal refusal) {
+        if (refusal == null) {
+            term = to.term;
+            requests.resume(to.stream);
+        } else if (!refusal.equals(NodeStream.BROKEN)) {
+            abandon(refusal);
+        }
     }
 
     /** Closes the connection, and leaves the session to be treated as after a crash. */

@@ -13,7 +13,6 @@ import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Reply;
-import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.kernel.runtime.BrokerMemory;
@@ -242,33 +241,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         next.on(Op.GROUP_DELIVERY, Offer::read, this::toMember);
         next.on(Op.GROUP_UNSTORED, OfferUnstored::read, this::toMember);
         next.on(Op.GROUP_CLOSED, Lost::read, this::toMember);
-        listSessions(next, activeTerm);
-    }
-
-    private void listSessions(NodeStream next, long activeTerm) {
-        var missing = new AtomicInteger(1);
-        Runnable listed =
-                () -> {
-                    if (missing.decrementAndGet() == 0) {
-                        next.send(Signal.LISTED);
-                    }
-                };
-        for (BorrowedSession session : sessions.values()) {
-            missing.incrementAndGet();
-            Runnable list =
-                    () -> {
-                        try {
-                            session.list(next, activeTerm);
-                        } finally {
-                            listed.run();
-                        }
-                    };
-            if (!session.execute(list)) {
-                listed.run();
-            }
-        }
-        // The list ends after the uplink has repeated the requests that open sessions.
-        next.loop().execute(listed);
+        SessionListing.start(next, activeTerm, sessions.values());
     }
 
     private void toMember(ToMember frame, Reply reply) {

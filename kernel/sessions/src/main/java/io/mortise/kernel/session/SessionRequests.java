@@ -71,6 +71,7 @@ final class SessionRequests {
     private @Nullable NodeStream stream;
     private @Nullable Refusal failure;
     private Runnable onProgress = () -> {};
+    private @Nullable Runnable onFirstRequest;
     private long bytes;
     private long lastNumber;
     private int keptResponses;
@@ -123,6 +124,15 @@ final class SessionRequests {
         onProgress = task;
     }
 
+    /** Runs a task at once if a request is unanswered, and otherwise once after the next one. */
+    void onFirstRequest(Runnable task) {
+        if (bytes > 0) {
+            task.run();
+        } else {
+            onFirstRequest = task;
+        }
+    }
+
     void send(SessionFrame request) {
         call(request, (_, _) -> {});
     }
@@ -152,6 +162,10 @@ final class SessionRequests {
         count(call.sizeBytes());
         unsent.add(call);
         transmit();
+        if (onFirstRequest != null) {
+            var _ = loop.test(onFirstRequest);
+            onFirstRequest = null;
+        }
     }
 
     private Request withNumber(long number, SessionFrame request) {

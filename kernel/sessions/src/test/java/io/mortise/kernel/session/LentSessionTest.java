@@ -96,6 +96,36 @@ class LentSessionTest {
     }
 
     @Test
+    void aSessionWithARequestIsNamedBeforeIdleOnes() {
+        MemoryPartition log = topic("t");
+        List<Client> fleet =
+                IntStream.range(0, 3 * SessionListing.MAX_UNANSWERED)
+                        .mapToObj(i -> persistent("device" + i, 10))
+                        .toList();
+        List<Boolean> listingAtAnswer = new ArrayList<>();
+
+        node.loops.getFirst().hang(true); // Its sessions fill the window of the listing.
+        node.reconnect();
+        world.run(20);
+        fleet.forEach(
+                it ->
+                        it.session()
+                                .publish(
+                                        World.message("t/a", "now", 1),
+                                        _ -> listingAtAnswer.add(node.borrower().isListing())));
+        world.run(50);
+
+        assertThat(listingAtAnswer)
+                .hasSizeGreaterThan(SessionListing.MAX_UNANSWERED * 5 / 4)
+                .containsOnly(true);
+        node.loops.getFirst().hang(false);
+        world.run(50);
+        assertThat(node.borrower().isListing()).isFalse();
+        assertThat(log.highWatermark()).isEqualTo(fleet.size());
+        assertThat(fleet).allMatch(Client::connected);
+    }
+
+    @Test
     void aRepeatedOpenIsOneConnection() {
         topic("wills");
         Client watcher = world.connectedDirectly("watcher");

@@ -304,7 +304,7 @@ public final class PeerLink implements AutoCloseable {
                 relay(context, request.payload(), ADMISSION_RETRIES);
 
             } else if (request.kind() == FrameKind.STREAM) {
-                stream(context, request.payload());
+                stream(context, request.payload(), ADMISSION_RETRIES);
             } else if (request.kind() == FrameKind.ADMIN) {
                 administer(context, request.payload());
             } else if (request.kind() != FrameKind.STATUS) {
@@ -369,12 +369,18 @@ public final class PeerLink implements AutoCloseable {
             }
         }
 
-        private void stream(ChannelHandlerContext context, byte[] request) {
+        private void stream(ChannelHandlerContext context, byte[] request, int retries) {
             var _ =
                     streams.apply(request)
                             .whenCompleteAsync(
                                     (answer, failure) -> {
-                                        if (failure == null) {
+                                        if (failure != null) {
+                                            exceptionCaught(context, failure);
+                                        } else if (answer.response().length == 0
+                                                && retries > 0
+                                                && mayWaitForStart()) {
+                                            retryStream(context, request, retries - 1);
+                                        } else {
                                             respond(
                                                     context,
                                                     FrameKind.STREAM,
@@ -383,11 +389,26 @@ public final class PeerLink implements AutoCloseable {
                                                             handOver(
                                                                     context.channel(),
                                                                     answer.taker()));
-                                        } else {
-                                            exceptionCaught(context, failure);
                                         }
                                     },
                                     context.executor());
+        }
+
+        /** Each further attempt of a broker node would delay the start by a TLS handshake. */
+        private boolean mayWaitForStart() {
+            return starting.getAsBoolean() && connections.size() < MAX_CONNECTIONS / 2;
+        }
+
+        private void retryStream(ChannelHandlerContext context, byte[] request, int retries) {
+            Runnable retry =
+                    () -> {
+                        if (context.channel().isActive()) {
+                            stream(context, request, retries);
+                        }
+                    };
+            var _ =
+                    context.executor()
+                            .schedule(retry, ADMISSION_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         /** A refused node does not keep one of the link's few connections. */

@@ -389,7 +389,7 @@ public final class ClusterNode implements AutoCloseable {
                                 CompletableFuture.supplyAsync(
                                         () -> replicator.serveCopy(request), scheduler::execute));
         opened.link()
-                .holdRelayedWhile(
+                .holdConnectionsWhile(
                         () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());
         watch(logs, self);
         watching = scheduler.repeat(() -> watch(logs, self), ReplicaMonitor.CHECK_NANOS);

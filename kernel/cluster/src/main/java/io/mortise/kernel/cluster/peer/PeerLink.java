@@ -268,8 +268,8 @@ public final class PeerLink implements AutoCloseable {
         intake = clients;
     }
 
-    /** Sets the condition under which a client that no plugin serves yet waits for one. */
-    public void holdRelayedWhile(BooleanSupplier condition) {
+    /** Sets the condition under which clients and broker nodes wait for this node to start. */
+    public void holdConnectionsWhile(BooleanSupplier condition) {
         starting = condition;
     }
 

@@ -9,9 +9,13 @@ import java.nio.ByteBuffer;
 
 /** Writes the frames of a {@link BackupFormat backup file}. Not thread-safe. */
 final class BackupWriter {
+    /** One force of a whole backup would delay those of the logs on the same disk for as long. */
+    private static final long MAX_UNFORCED_BYTES = 4 << 20;
+
     private final StorageFile file;
     private long number;
     private long position;
+    private long unforcedBytes;
 
     /** A position to which the file can be truncated. */
     record Mark(long number, long position) {}
@@ -38,6 +42,10 @@ final class BackupWriter {
         file.write(new ByteBuffer[] {header, payload.duplicate()}, position);
         position += BackupFormat.FRAME_HEADER_BYTES + length;
         number++;
+        unforcedBytes += length;
+        if (unforcedBytes >= MAX_UNFORCED_BYTES) {
+            force();
+        }
     }
 
     Mark mark() {
@@ -57,5 +65,6 @@ final class BackupWriter {
 
     void force() throws IOException {
         file.force();
+        unforcedBytes = 0;
     }
 }

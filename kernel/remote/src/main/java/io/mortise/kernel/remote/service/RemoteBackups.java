@@ -36,15 +36,24 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
         String name = HexFormat.of().toHexDigits(token);
         String completion = StoreKeys.ofBackupCompletion(epoch, token);
         long size = BackupRun.create(source, scratch, name, BackupRun.Scope.FOR_STORE).bytes();
-        try (StorageFile file = scratch.open(name, OpenMode.READ)) {
+        try (StorageFile file = scratch.open(name, OpenMode.WRITE)) {
             BackupScan.verify(scratch, name);
             ByteBuffer part = ByteBuffer.allocate(Math.clamp(size, 1, PART_BYTES));
             for (long position = 0; file.read(part.clear(), position) > 0; position += PART_BYTES) {
                 store.put(partKey(completion, position), part.flip());
             }
             store.put(completion, ByteBuffer.allocate(Long.BYTES).putLong(0, size));
+            shrink(file);
         } finally {
             scratch.delete(name);
+        }
+    }
+
+    /** A file system that frees a large file at once delays all forces meanwhile. */
+    private static void shrink(StorageFile file) throws IOException {
+        for (long size = file.size() - PART_BYTES; size > 0; size -= PART_BYTES) {
+            file.truncate(size);
+            file.force();
         }
     }
 

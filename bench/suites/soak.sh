@@ -4,7 +4,7 @@
 # A cluster with much state under a steady load in all protocols. Sourced by bench/run; sizes: bench/README.md.
 source "$root/bench/suites/cluster.sh"
 port_offsets[nats]=40
-minutes=${MINUTES:-60} warmup=${WARMUP_MINUTES:-3} rate=${RATE:-100} retained=${RETAINED:-2000000}
+minutes=${MINUTES:-60} warmup=${WARMUP_MINUTES:-3} rate=${RATE:-100} retained=${RETAINED:-3600000}
 results=$work/soak
 
 soak_client() { # CLASS OPTIONS...

@@ -26,6 +26,7 @@ brokerDeleteInactiveTopicsEnabled=false
 ledgerStorageClass=org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage
 journalSyncData=true
 journalMaxGroupWaitMSec=1
+journalFlushWhenQueueEmpty=true
 CONF
     (cd "$base" && _JAVA_OPTIONS="-XX:-UseSerialGC -XX:+UseG1GC -Xms1g -Xmx1g -XX:MaxDirectMemorySize=2g" \
         exec taskset -c "$broker_cpu" "$servers/pulsar/bin/pulsar-standalone" --config standalone.conf --advertised-address 127.0.0.1 \

@@ -43,7 +43,7 @@ PLOT
 }
 
 soak() {
-    local active elected kind minute figures
+    local active elected topic kind minute figures
     command -v gnuplot > /dev/null || fail "gnuplot is missing: apt-get install gnuplot-nox"
     rm -rf "$work/cluster" "$results"
     mkdir -p "$work/cluster/store" "$results"
@@ -65,7 +65,7 @@ plugins: {storage-directory: {path: '$work/cluster/store'}}" MORTISE_JAVA_OPTS="
     done
     for topic in compacted tiered trades signals; do on_node "$active" topic describe $topic; done > "$results/topics"
     plot
-    heading "$minutes minutes under load" "Three members (\`$node_heap\`, ZGC) and the clients share the machine. The cluster holds $(grouped "$retained") retained messages, 20 000 disconnected sessions, 1 000 topics and 1 000 queues. Each protocol carries $rate messages of 1 KB a second: MQTT through a compacted topic, Kafka through one that is tiered to a directory, and RocketMQ and NATS through topics with a short retention. Two persistent sessions and a queue come and go each second, and a topic with a consumer group every 10 s. A latency lasts from the time at which a message is due until its consumer has it. A warm-up of $warmup minutes is omitted. No message was lost. Elections: $(($(elections) - elected))."
+    heading "$minutes minutes under load" "Three members (\`$node_heap\`, ZGC) share the machine with the clients, which connect to the active node. The cluster holds $(grouped "$retained") retained messages, 20 000 disconnected sessions, 1 000 topics and 1 000 queues. Each protocol carries $rate messages of 1 KB a second: MQTT through a compacted topic, Kafka through one that is tiered to a directory, and RocketMQ and NATS through topics with a short retention. Two persistent sessions and a queue come and go each second, and a topic with a consumer group every 10 s. A latency lasts from the time at which a message is due until its consumer has it. A warm-up of $warmup minutes is omitted. No message was lost. Elections: $(($(elections) - elected))."
     printf '![Latency by minute](soak.svg)\n\n| | p50, ms | p99, ms | p99.9, ms | longest, ms | duplicates |\n| --- | ---: | ---: | ---: | ---: | ---: |\n'
     grep '^|' "$results/output"
     printf '\nThe live heap is that after a full collection, which runs under the load.\n\n'

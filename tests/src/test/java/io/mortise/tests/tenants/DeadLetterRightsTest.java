@@ -85,6 +85,23 @@ class DeadLetterRightsTest extends TenantFixture {
     }
 
     @Test
+    void aPolicyThatSuppliesOnlyTheKeyNeedsTheRightToo() throws Exception {
+        try (Connection owner = tenant("yard").amqp(broker)) {
+            relay(owner, "relay", "amq.topic", "");
+        }
+        Account clerk = clerk("yard");
+        String policy =
+                "{'name': 'p', 'pattern': 'relay', 'definition': {'dead-letter-routing-key':"
+                        + " 'wages'}}";
+
+        assertThat(call(clerk, 401, "PUT", "/api/policies/yard/p", policy))
+                .contains("may not write to wages");
+        assertThat(call(clerk, 403, "PUT", "/topology/policies", policy))
+                .contains("may not write to wages");
+        call(clerk, 201, "PUT", "/api/policies/yard/p", policy.replace("relay", "other"));
+    }
+
+    @Test
     void boundAndAlternateExchangesReachQueuesButNotTheTopic() throws Exception {
         Account boss = tenant("farm");
         try (Connection clerk = clerk("farm").amqp(broker);

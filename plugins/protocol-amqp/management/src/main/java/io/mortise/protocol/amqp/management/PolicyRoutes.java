@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
 import io.mortise.protocol.amqp.host.TopicDenials;
+import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.TenantId;
 
 import org.jspecify.annotations.Nullable;
@@ -88,12 +92,36 @@ final class PolicyRoutes {
         if (!call.caller().is(Tag.ADMINISTRATOR) && !policies.list(kind).contains(policy)) {
             String missing =
                     denials.missingDeadLetterRight(
-                            policy.deadLetterExchange(), policy.deadLetterRoutingKey());
+                            deadLetterExchange(hosts.of(call.actor(hosts).tenant()), policy),
+                            policy.deadLetterRoutingKey());
             if (missing != null) {
                 throw ApiException.notAuthorised(missing);
             }
         }
         return Answer.put(put(policies, kind, policy));
+    }
+
+    /**
+     * Returns the exchange to which a policy's dead letter routing key may apply. A queue's
+     * argument overrides the policy's own exchange.
+     */
+    static @Nullable Object deadLetterExchange(@Nullable VirtualHost host, Policy policy) {
+        boolean completesQueue =
+                host != null
+                        && policy.deadLetterRoutingKey() != null
+                        && host.queues().stream()
+                                .anyMatch(
+                                        it ->
+                                                deadLettersToTopicsWithoutKey(it)
+                                                        && policy.matches(it.name()));
+        return completesQueue ? Exchange.AMQ_TOPIC : policy.deadLetterExchange();
+    }
+
+    private static boolean deadLettersToTopicsWithoutKey(DeclaredQueue queue) {
+        FieldValue exchange = queue.arguments().get("x-dead-letter-exchange");
+        return exchange != null
+                && Exchange.AMQ_TOPIC.equals(exchange.value())
+                && queue.arguments().get("x-dead-letter-routing-key") == null;
     }
 
     /** Refuses a policy whose dead letters could reveal a topic that its author is denied. */

@@ -285,7 +285,8 @@ final class TopologyCheck {
         refuseIf(
                 denials()
                         .missingDeadLetterRight(
-                                policy.deadLetterExchange(), policy.deadLetterRoutingKey()));
+                                PolicyRoutes.deadLetterExchange(stored.host(), policy),
+                                policy.deadLetterRoutingKey()));
         return true;
     }
 

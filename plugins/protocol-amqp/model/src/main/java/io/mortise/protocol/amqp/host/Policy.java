@@ -54,6 +54,11 @@ public record Policy(
         return definition.get("dead-letter-routing-key");
     }
 
+    /** Returns true if the pattern matches a name. This compiles the pattern. */
+    public boolean matches(String objectName) {
+        return RegularExpressions.find(RegularExpressions.compile(pattern), objectName, false);
+    }
+
     /** The kinds of objects that a policy applies to. */
     public enum Target {
         ALL,

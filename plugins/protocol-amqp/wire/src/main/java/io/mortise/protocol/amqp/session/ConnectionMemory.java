@@ -47,6 +47,10 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     private int unsentDeliveries;
     private int secondsHolding;
+
+    /** The shortages up to the last tick, and later ones of this connection. */
+    private int knownShortages;
+
     private long transferredBefore;
 
     ConnectionMemory(AmqpConnection connection, MemoryBudget budget, Overdraft overdraft) {
@@ -283,7 +287,12 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** Returns true if the pool has no room for a delivery of this size now. */
     public boolean isShortOf(int bytes) {
-        return bytes > MemoryBudget.SMALL_BYTES && !budget.hasDeliveryRoom(bytes);
+        boolean isShort = bytes > MemoryBudget.SMALL_BYTES && !budget.hasDeliveryRoom(bytes);
+        if (isShort) {
+            connection.loop().usage().deliveryShortages().incrementAndGet();
+            knownShortages++;
+        }
+        return isShort;
     }
 
     private boolean isPublishPoolExhausted() {
@@ -294,6 +303,9 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** Called each second. Returns true if the client keeps others waiting without progress. */
     boolean tick() {
+        int shortages = connection.loop().usage().deliveryShortages().get();
+        boolean streamWaits = shortages != knownShortages;
+        knownShortages = shortages;
         int granted = waiting != null && waiting.open ? openClaims - 1 : openClaims;
         boolean excused = connection.isHeldBack() && !connection.loop().isLowOnDisk();
         boolean holdsClaims = granted > 0 && !excused;
@@ -311,7 +323,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
         }
         return ++secondsHolding > PERIOD_SECONDS
                 && ((holdsClaims && isPublishPoolExhausted())
-                        || (unsentDeliveries > 0 && !budget.hasDeliveryRoom(0)));
+                        || (unsentDeliveries > 0 && (streamWaits || !budget.hasDeliveryRoom(0))));
     }
 
     /** The reason for which a connection is closed after {@link #tick} returned true. */

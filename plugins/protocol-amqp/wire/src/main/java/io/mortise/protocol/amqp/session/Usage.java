@@ -12,6 +12,7 @@ import io.mortise.spi.runtime.MemoryBudget;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /**
@@ -24,6 +25,7 @@ public final class Usage {
     private final AmqpSettings settings;
     private final Limits limits;
     private final MemoryBudget memory;
+    private final AtomicInteger deliveryShortages = new AtomicInteger();
     private final Overdraft overdraft;
     private final boolean limited;
     private final ConcurrentMap<Key, Integer> counts;
@@ -197,5 +199,13 @@ public final class Usage {
                     return before + 1;
                 });
         return () -> counts.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    /**
+     * Counts how often a stream had no memory for a delivery. Streams retry instead of waiting in
+     * the pool.
+     */
+    AtomicInteger deliveryShortages() {
+        return deliveryShortages;
     }
 }

@@ -115,6 +115,19 @@ class ConnectionMemoryTest {
     }
 
     @Test
+    void aConsumerThatDoesNotReadIsClosedOnceAnotherStreamLacksMemory() {
+        var _ = ann.connection().memory().chargeDelivery(2 * LARGE);
+        ann.seconds(40);
+        assertThat(ann.connection().memory().isShortOf(LARGE)).isTrue();
+        ann.seconds(2);
+        assertThat(ann.connection().isOpen()).isTrue();
+
+        assertThat(bob.connection().memory().isShortOf(LARGE)).isTrue();
+        ann.seconds(2);
+        assertThat(ann.connection().isOpen()).isFalse();
+    }
+
+    @Test
     void aPublisherThatWaitsForTheDiskHoldsNoMemory() {
         ann.loop().lowOnDisk(true);
         begin(ann, 1, LARGE);

@@ -4,6 +4,8 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.manifest.client.ApiException;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,7 +37,7 @@ final class ProfileCommand extends BrokerCommand {
             description =
                     "The .jfr file on this machine, which must not exist; or a directory to put it"
                             + " in (default: the current one).")
-    private Path place = Path.of("");
+    private String place = "";
 
     @Option(
             names = "--seconds",
@@ -76,9 +78,9 @@ final class ProfileCommand extends BrokerCommand {
 
     /** Fails before the recording instead of after it. */
     private void checkPlace() {
-        Path directory = place.toAbsolutePath();
-        if (!Files.isDirectory(directory)) {
-            if (Files.exists(place)) {
+        Path directory = Path.of(place).toAbsolutePath();
+        if (!Files.isDirectory(directory) && !place.endsWith("/")) {
+            if (Files.exists(directory)) {
                 throw CommandFailure.misused(place + " already exists");
             }
             directory = directory.resolveSibling("");
@@ -96,6 +98,16 @@ final class ProfileCommand extends BrokerCommand {
                     "POST",
                     "/profile",
                     ControlClient.MAPPER.createObjectNode().put("seconds", seconds));
+        } catch (CommandFailure failed) {
+            if (failed.status() != ApiException.NO_RESPONSE) {
+                throw failed;
+            }
+            throw CommandFailure.refused(
+                    failed.getMessage()
+                            + "\n"
+                            + "A node that stops or changes its role also closes the connection,"
+                            + " and the recording is lost; 'mortise profile --stop' ends one that"
+                            + " still runs");
         } finally {
             removeHook(onInterrupt);
         }
@@ -122,7 +134,7 @@ final class ProfileCommand extends BrokerCommand {
         String name =
                 "mortise-node%d-%s.jfr"
                         .formatted(profile.at("/node/id").asInt(), TIME.format(Instant.now()));
-        Path file = Files.isDirectory(place) ? place.resolve(name) : place;
+        Path file = Files.isDirectory(Path.of(place)) ? Path.of(place, name) : Path.of(place);
         try {
             return Files.write(
                     file, profile.path("recording").binaryValue(), StandardOpenOption.CREATE_NEW);

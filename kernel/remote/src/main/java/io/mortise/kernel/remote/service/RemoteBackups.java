@@ -14,6 +14,9 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -26,6 +29,7 @@ import java.util.HexFormat;
  * @param scratch a folder for the file, which nothing else uses
  */
 record RemoteBackups(ObjectStore store, FileLayer scratch) {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteBackups.class);
     private static final int PART_BYTES = 8 << 20;
 
     /** Writes, verifies and uploads a backup. */
@@ -50,10 +54,14 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
     }
 
     /** A file system that frees a large file at once delays all forces meanwhile. */
-    private static void shrink(StorageFile file) throws IOException {
-        for (long size = file.size() - PART_BYTES; size > 0; size -= PART_BYTES) {
-            file.truncate(size);
-            file.force();
+    private static void shrink(StorageFile file) {
+        try {
+            for (long size = file.size() - PART_BYTES; size > 0; size -= PART_BYTES) {
+                file.truncate(size);
+                file.force();
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot truncate the local copy of a backup; deleting it at once", e);
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -46,7 +47,9 @@ final class SoakSeries {
             for (long ahead; (ahead = dueNanos(number) - System.nanoTime()) > 0; ) {
                 LockSupport.parkNanos(ahead);
             }
-            sender.send(number, ByteBuffer.allocate(PAYLOAD_BYTES).putInt(number).array());
+            byte[] payload = new byte[PAYLOAD_BYTES];
+            ThreadLocalRandom.current().nextBytes(payload);
+            sender.send(number, ByteBuffer.wrap(payload).putInt(number).array());
         }
     }
 

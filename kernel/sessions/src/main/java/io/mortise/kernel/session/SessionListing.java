@@ -7,6 +7,7 @@ import io.mortise.kernel.link.Signal;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Names all sessions of a broker node on a new stream. Idle sessions take turns, so that one with a
@@ -14,11 +15,10 @@ import java.util.Collection;
  * event loop.
  */
 final class SessionListing {
-    static final int MAX_UNANSWERED = 512;
+    static final int ROUND_SESSIONS = 1024;
 
     private final NodeStream stream;
     private final ArrayDeque<BorrowedSession> waiting;
-    private int unanswered;
 
     private SessionListing(NodeStream stream, Collection<BorrowedSession> sessions) {
         this.stream = stream;
@@ -32,25 +32,27 @@ final class SessionListing {
         stream.loop().execute(listing::advance);
     }
 
+    /**
+     * Starts a round. Sessions that were named one by one would each cost a write to the socket.
+     */
     private void advance() {
-        while (unanswered < MAX_UNANSWERED && !waiting.isEmpty() && !stream.isClosed()) {
-            BorrowedSession session = waiting.remove();
-            unanswered += session.execute(() -> session.list(this::answered)) ? 1 : 0;
-        }
-        if (unanswered == 0) {
+        if (waiting.isEmpty()) {
             stream.send(Signal.LISTED);
+            return;
         }
-    }
-
-    /** Thread-safe. */
-    private void answered() {
-        if (!stream.isClosed()) {
-            stream.loop()
-                    .execute(
-                            () -> {
-                                unanswered--;
-                                advance();
-                            });
+        int count = Math.min(ROUND_SESSIONS, waiting.size());
+        var unanswered = new AtomicInteger(count);
+        Runnable answered =
+                () -> {
+                    if (unanswered.decrementAndGet() == 0 && !stream.isClosed()) {
+                        stream.loop().execute(this::advance);
+                    }
+                };
+        for (int i = 0; i < count; i++) {
+            BorrowedSession session = waiting.remove();
+            if (!session.execute(() -> session.list(answered))) {
+                answered.run();
+            }
         }
     }
 }

@@ -99,12 +99,12 @@ class LentSessionTest {
     void aSessionWithARequestIsNamedBeforeIdleOnes() {
         MemoryPartition log = topic("t");
         List<Client> fleet =
-                IntStream.range(0, 3 * SessionListing.MAX_UNANSWERED)
+                IntStream.range(0, 2 * SessionListing.ROUND_SESSIONS)
                         .mapToObj(i -> persistent("device" + i, 10))
                         .toList();
         List<Boolean> listingAtAnswer = new ArrayList<>();
 
-        node.loops.getFirst().hang(true); // Its sessions fill the window of the listing.
+        node.loops.getFirst().hang(true); // The first round of the listing cannot end.
         node.reconnect();
         world.run(20);
         fleet.forEach(
@@ -116,7 +116,7 @@ class LentSessionTest {
         world.run(50);
 
         assertThat(listingAtAnswer)
-                .hasSizeGreaterThan(SessionListing.MAX_UNANSWERED * 5 / 4)
+                .hasSizeGreaterThan(SessionListing.ROUND_SESSIONS * 3 / 4)
                 .containsOnly(true);
         node.loops.getFirst().hang(false);
         world.run(50);

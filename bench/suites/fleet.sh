@@ -102,7 +102,7 @@ fleet() {
     timed "All connections are reset, their wills are published, and the devices return to a missed broadcast" $devices reconnect
     wills=$(on_node "$active" topic describe status | awk '$1 ~ /^[0-9]+$/ {count += $6} END {print count}')
     [ "$wills" = $devices ] || fail "Expected $devices wills, but $wills were published"
-    heading "A fleet of $(grouped $devices) devices" "Each device has a persistent MQTT session, a will and one subscription, without TLS, a login or pings. They use ${#broker_nodes[@]} broker nodes (\`-Xmx512m\`, Serial) of three members (\`$node_heap\`, ZGC). **All nodes and the load generators share the machine's cores.** During a failover, random devices publish 20 messages a second on each node."
+    heading "A fleet of devices" "Each of $(grouped $devices) devices has a persistent MQTT session, a will and one subscription, without TLS, a login or pings. They use ${#broker_nodes[@]} broker nodes (\`-Xmx512m\`, Serial) of three members (\`$node_heap\`, ZGC). **All nodes and the load generators share the machine's cores.** During a failover, random devices publish 20 messages a second on each node."
     printf '| | |\n| --- | --- |\n'
     cat "$work/cluster/rows"
     cleanup

@@ -107,8 +107,10 @@ public final class Profiler implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() throws InterruptedException, IOException {
         closed = true;
-        stop();
+        if (stop()) {
+            deleteFiles(); // The process may end before the recording thread has done so.
+        }
     }
 }

@@ -144,7 +144,7 @@ final class ProfileCommand extends BrokerCommand {
     }
 
     private void print(JsonNode view, String unit, String heading, int maxRows) {
-        double total = Math.max(1, view.at("/root/value").asLong());
+        double total = Math.max(1, view.path("root").path("value").asLong());
         var table = new Table("SHARE", unit, heading);
         for (JsonNode method : view.path("hottest").valueStream().limit(maxRows).toList()) {
             long value = method.path("value").asLong();

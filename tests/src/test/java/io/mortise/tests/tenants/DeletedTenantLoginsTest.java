@@ -134,6 +134,19 @@ class DeletedTenantLoginsTest {
     }
 
     @Test
+    void aDeletedVirtualHostRefusesLoginsBeforeItsTopicsAreDeleted() {
+        addRule("default");
+        asOwner(broker, 200, "POST /topics?tenant=barn", "{'name': 'hay'}");
+        connect("barn");
+
+        broker.broker().deleteTenantState(new TenantId("barn"));
+
+        assertRefused("barn");
+        assertThatThrownBy(() -> new Account("barn", "barn").amqp(broker))
+                .hasMessageContaining("ACCESS_REFUSED");
+    }
+
+    @Test
     void deletingATenantClosesTheConnectionsOfItsExternalUsers() throws Exception {
         asOwner(broker, 200, "PUT /tenants/mill", "");
         try (Connection other = new Account("mill", "mill").amqp(broker)) {

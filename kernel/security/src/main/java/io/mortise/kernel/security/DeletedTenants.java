@@ -60,16 +60,27 @@ final class DeletedTenants {
         return records;
     }
 
-    /** Returns true if a tenant was deleted, is not isolated again, and has no rule or topic. */
+    /**
+     * Returns true if a tenant was deleted, is not isolated again, and has no rule or topic. The
+     * topics of a virtual host do not count, because they are deleted after it is marked.
+     */
     static boolean isDeleted(MetadataImage image, RuleBook rules, TenantId tenant) {
         String marker = image.definitions().find(new DefinitionKey(OWNER, tenant.name()));
-        if (marker == null || (rules.isOpen() && marker.startsWith(Kind.VIRTUAL_HOST.name()))) {
+        if (marker == null || (rules.isOpen() && isOfVirtualHost(marker))) {
             return false;
         }
         return image.definitions().find(new DefinitionKey(Tenants.OWNER, tenant.name())) == null
                 && !rules.hasRules(tenant)
-                && image.names(tenant).ids().stream()
-                        .map(image::topic)
-                        .allMatch(it -> it == null || it.internal());
+                && (isOfVirtualHost(marker) || !hasTopics(image, tenant));
+    }
+
+    private static boolean isOfVirtualHost(String marker) {
+        return marker.startsWith(Kind.VIRTUAL_HOST.name());
+    }
+
+    private static boolean hasTopics(MetadataImage image, TenantId tenant) {
+        return image.names(tenant).ids().stream()
+                .map(image::topic)
+                .anyMatch(it -> it != null && !it.internal());
     }
 }

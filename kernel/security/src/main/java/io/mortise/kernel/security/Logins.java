@@ -482,7 +482,7 @@ final class Logins {
                 reject(
                         new Refusal(
                                 Reason.NOT_AUTHORIZED,
-                                "tenant '%s' was deleted; create it again, or add a rule or a topic to it"
+                                "tenant '%s' was deleted; create it again, or add a rule to it"
                                         .formatted(user.tenant())));
                 return;
             }

@@ -164,7 +164,6 @@ final class HostRoutes {
         return !there;
     }
 
-    /** Deletes the contents of a virtual host, and then the virtual host itself. */
     private Object delete(Call call) {
         call.need(Tag.ADMINISTRATOR);
         TenantId tenant = call.seenHost(hosts);
@@ -175,6 +174,12 @@ final class HostRoutes {
                     "virtual host '%s' is an isolated tenant; delete it with 'mortise tenant delete'"
                             .formatted(VirtualHosts.name(tenant)));
         }
+        hosts.runDeletion(tenant, () -> deleteWithContents(tenant));
+        return Answer.NO_CONTENT;
+    }
+
+    /** Deletes the contents of a virtual host, and then the virtual host itself. */
+    private void deleteWithContents(TenantId tenant) {
         closeConnections(VirtualHosts.name(tenant));
         for (Permission permission : permissions.all(tenant)) {
             permissions.remove(tenant, permission.user());
@@ -210,7 +215,6 @@ final class HostRoutes {
             throw new IllegalStateException(
                     "interrupted while deleting a virtual host; the broker is shutting down", e);
         }
-        return Answer.NO_CONTENT;
     }
 
     private static void await(CompletionStage<?> stage) {

@@ -48,6 +48,7 @@ public final class VirtualHosts implements AutoCloseable {
     private final AccessControl access;
     private final Traffic traffic;
     private final ConcurrentMap<TenantId, VirtualHost> hosts = new ConcurrentHashMap<>();
+    private final Set<TenantId> deleting = ConcurrentHashMap.newKeySet();
     private final DeclaredHosts declared;
     private final GlobalParameters parameters;
     private final Registration changes;
@@ -165,13 +166,15 @@ public final class VirtualHosts implements AutoCloseable {
      * it, and that of an isolated tenant only if {@link AccessControl#enter} does too.
      *
      * @param host the client's address
-     * @return null if access is denied or the virtual host does not exist
+     * @return null if access is denied, or the virtual host does not exist or is being deleted
      */
     public @Nullable Principal enter(
             Security security, Principal client, String host, String name) {
         TenantId tenant = tenant(name);
-        if (tenant == null || client.tenant().equals(tenant)) {
-            return tenant == null ? null : client;
+        if (tenant == null || deleting.contains(tenant)) {
+            return null;
+        } else if (client.tenant().equals(tenant)) {
+            return client;
         } else if (!client.tenant().equals(TenantId.DEFAULT) || !exists(tenant)) {
             return null;
         }
@@ -249,6 +252,16 @@ public final class VirtualHosts implements AutoCloseable {
         TopicPermissions permissions = host.topicPermissions();
         for (TopicPermission it : permissions.all()) {
             permissions.remove(it.user(), it.exchange()).toCompletableFuture().join();
+        }
+    }
+
+    /** Runs the deletion of a virtual host, during which no client can enter it on this node. */
+    public void runDeletion(TenantId tenant, Runnable deletion) {
+        deleting.add(tenant);
+        try {
+            deletion.run();
+        } finally {
+            deleting.remove(tenant);
         }
     }
 

@@ -101,6 +101,92 @@ class DeadLetterRightsTest extends TenantFixture {
         call(clerk, 201, "PUT", "/api/policies/yard/p", policy.replace("relay", "other"));
     }
 
+    private static String keyPolicy(String key) {
+        return "{'name': 'p', 'pattern': 'relay', 'definition': {'dead-letter-routing-key': '%s'}}"
+                .formatted(key);
+    }
+
+    private void addRule(Account user, String rule) {
+        command(0, "acl add --tenant %s --user %s %s".formatted(user.tenant(), user.name(), rule));
+    }
+
+    @Test
+    void aKeyThatNamesTheTopicOfAnExchangeIsCheckedBeforeAnyQueueExists() throws Exception {
+        Account boss = tenant("dock");
+        Account clerk = clerk("dock");
+        String policy = keyPolicy("amq%2Edefault.private");
+        assertThat(call(clerk, 401, "PUT", "/api/policies/dock/p", policy))
+                .contains("may not write to amq.default/private");
+        call(clerk, 403, "PUT", "/topology/policies", policy);
+
+        addRule(clerk, "amq.default");
+        call(clerk, 201, "PUT", "/api/policies/dock/p", policy);
+        try (Connection owner = boss.amqp(broker)) {
+            Channel channel = relay(owner, "relay", "amq.topic", "");
+            channel.queueDeclare("private", true, false, false, Map.of());
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "private", true, letters);
+            publish(channel, "", "relay", "allowed");
+            Await.until("the dead letter", () -> letters.contains("allowed"));
+        }
+    }
+
+    @Test
+    void theKeyOfAPolicyDoesNotCountForANewQueue() throws Exception {
+        tenant("pier");
+        Account clerk = clerk("pier");
+        call(clerk, 201, "PUT", "/api/policies/pier/p", keyPolicy("orders"));
+        try (Connection connection = clerk.amqp(broker)) {
+            assertThatThrownBy(() -> relay(connection, "relay", "amq.topic", ""))
+                    .hasStackTraceContaining("may not write to all topics");
+        }
+    }
+
+    @Test
+    void denialsApplyToAPolicyThatSuppliesOnlyTheKey() throws Exception {
+        try (Connection owner = tenant("bank").amqp(broker)) {
+            relay(owner, "relay", "amq.topic", "");
+        }
+        Account clerk = clerk("bank");
+        String policy = keyPolicy("orders.paid");
+        addRule(clerk, "--deny --operation write orders/paid");
+        assertThat(call(clerk, 401, "PUT", "/api/policies/bank/p", policy))
+                .contains("denied to write");
+        addRule(clerk, "--deny --operation read wages");
+        assertThat(call(clerk, 403, "PUT", "/topology/policies", policy))
+                .contains("denied to read");
+    }
+
+    @Test
+    void aMissingTopicNeedsTheRightToCreateIt() throws Exception {
+        Account boss = tenant("mine");
+        Account clerk = clerk("mine");
+        addRule(clerk, "--operation write *");
+        try (Connection connection = clerk.amqp(broker)) {
+            assertThatThrownBy(() -> relay(connection, "q", "amq.topic", "ore.iron"))
+                    .hasStackTraceContaining("may not create topic 'ore'");
+            assertThatThrownBy(() -> relay(connection, "q", "amq.topic", "a@b.iron"))
+                    .hasStackTraceContaining("may not create topic 'mqtt'");
+            assertThatThrownBy(() -> relay(connection, "q", "amq.topic", ""))
+                    .hasStackTraceContaining("may not create all topics");
+
+            command(0, "topic create ore --tenant mine");
+            try (Device device = boss.mqtt(broker, "watch").subscribe("ore/#")) {
+                publish(relay(connection, "q", "amq.topic", "ore.iron"), "", "q", "allowed");
+                assertThat(device.receiveUntil("allowed")).containsExactly("allowed");
+            }
+
+            addRule(clerk, "--operation create *");
+            relay(connection, "any", "amq.topic", "");
+            addRule(clerk, "--deny --operation create gold");
+            relay(connection, "coal", "amq.topic", "coal");
+            for (String key : List.of("gold", "")) {
+                assertThatThrownBy(() -> relay(connection, "gold", "amq.topic", key))
+                        .hasStackTraceContaining("may not create");
+            }
+        }
+    }
+
     @Test
     void boundAndAlternateExchangesReachQueuesButNotTheTopic() throws Exception {
         Account boss = tenant("farm");

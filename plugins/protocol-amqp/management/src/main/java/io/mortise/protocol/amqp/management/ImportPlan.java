@@ -203,7 +203,10 @@ final class ImportPlan {
         TenantId tenant = host(where).tenant();
         Principal author = caller.in(tenant);
         if (author != null) {
-            PolicyRoutes.checkDenials(hosts.denials(author, caller.host()), policy);
+            PolicyRoutes.checkDenials(
+                    hosts.denials(author, caller.host()),
+                    hosts.exists(tenant) ? hosts.of(tenant) : null,
+                    policy);
         }
         then(
                 "policy '" + name + "'",

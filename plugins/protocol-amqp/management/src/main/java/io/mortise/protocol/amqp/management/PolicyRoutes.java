@@ -87,13 +87,13 @@ final class PolicyRoutes {
         Policies policies = changed(call);
         Policy policy = policy(call.variable("name"), call.body());
         TopicDenials denials = hosts.denials(call.actor(hosts), call.caller().host());
-        checkDenials(denials, policy);
+        VirtualHost host = hosts.of(call.actor(hosts).tenant());
+        checkDenials(denials, host, policy);
         // An administrator can give itself any permission.
         if (!call.caller().is(Tag.ADMINISTRATOR) && !policies.list(kind).contains(policy)) {
             String missing =
                     denials.missingDeadLetterRight(
-                            deadLetterExchange(hosts.of(call.actor(hosts).tenant()), policy),
-                            policy.deadLetterRoutingKey());
+                            deadLetterExchange(host, policy), policy.deadLetterRoutingKey());
             if (missing != null) {
                 throw ApiException.notAuthorised(missing);
             }
@@ -104,17 +104,22 @@ final class PolicyRoutes {
     /**
      * Returns the exchange to which a policy's dead letter routing key may apply. A queue's
      * argument overrides the policy's own exchange.
+     *
+     * <p>The creator of a later queue that takes the key must be allowed to write all shared
+     * topics. That does not cover the topic of an exchange, so such a key counts even if no queue
+     * exists.
      */
     static @Nullable Object deadLetterExchange(@Nullable VirtualHost host, Policy policy) {
-        boolean completesQueue =
-                host != null
-                        && policy.deadLetterRoutingKey() != null
-                        && host.queues().stream()
-                                .anyMatch(
-                                        it ->
-                                                deadLettersToTopicsWithoutKey(it)
-                                                        && policy.matches(it.name()));
-        return completesQueue ? Exchange.AMQ_TOPIC : policy.deadLetterExchange();
+        boolean mayNameTopic =
+                policy.deadLetterRoutingKey() instanceof String key
+                        && (TopicDenials.namesTopicOfExchange(key)
+                                || (host != null && completesQueue(host, policy)));
+        return mayNameTopic ? Exchange.AMQ_TOPIC : policy.deadLetterExchange();
+    }
+
+    private static boolean completesQueue(VirtualHost host, Policy policy) {
+        return host.queues().stream()
+                .anyMatch(it -> deadLettersToTopicsWithoutKey(it) && policy.matches(it.name()));
     }
 
     private static boolean deadLettersToTopicsWithoutKey(DeclaredQueue queue) {
@@ -125,8 +130,12 @@ final class PolicyRoutes {
     }
 
     /** Refuses a policy whose dead letters could reveal a topic that its author is denied. */
-    static void checkDenials(TopicDenials denials, Policy policy) {
-        String refusal = denials.refusalOfDeadLetters(policy.deadLetterExchange());
+    static void checkDenials(TopicDenials denials, @Nullable VirtualHost host, Policy policy) {
+        boolean unchanged =
+                host != null && policy.equals(host.policies().find(Kind.POLICY, policy.name()));
+        String refusal =
+                denials.refusalOfDeadLetters(
+                        unchanged ? policy.deadLetterExchange() : deadLetterExchange(host, policy));
         if (refusal != null) {
             throw ApiException.notAuthorised(refusal);
         }

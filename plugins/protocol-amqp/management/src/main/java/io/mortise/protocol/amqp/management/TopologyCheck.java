@@ -281,12 +281,9 @@ final class TopologyCheck {
         field = "";
         requirePolicymaker(wanted);
         Policy policy = toPolicy(wanted);
-        refuseIf(denials().refusalOfDeadLetters(policy.deadLetterExchange()));
-        refuseIf(
-                denials()
-                        .missingDeadLetterRight(
-                                PolicyRoutes.deadLetterExchange(stored.host(), policy),
-                                policy.deadLetterRoutingKey()));
+        Object exchange = PolicyRoutes.deadLetterExchange(stored.host(), policy);
+        refuseIf(denials().refusalOfDeadLetters(exchange));
+        refuseIf(denials().missingDeadLetterRight(exchange, policy.deadLetterRoutingKey()));
         return true;
     }
 

@@ -6,12 +6,10 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
-import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Exchange;
-import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.queue.ConsumerSpec;
@@ -157,7 +155,9 @@ final class DeadLetters {
                         .filter(queue -> Deaths.isCycle(headers, queue))
                         .collect(Collectors.toUnmodifiableSet());
         String key = letter.keys().all().getFirst();
-        if (found.chosen() && target.routingKey() == null && namesTopicOfExchange(key)) {
+        if (found.chosen()
+                && target.routingKey() == null
+                && TopicDenials.namesTopicOfExchange(key)) {
             warnOfReservedKey();
             found = found.asCopies(cycling, host);
         }
@@ -191,14 +191,6 @@ final class DeadLetters {
                     }
                 });
         published.add(1);
-    }
-
-    /**
-     * Returns true for a key outside {@link TopicDenials#SHARED_TOPICS}, which is all that the
-     * queue's creator had to be allowed to write.
-     */
-    private static boolean namesTopicOfExchange(String key) {
-        return Addresses.shared(Words.of(key)).startsWith("amq.");
     }
 
     private void warnOfReservedKey() {

@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
@@ -35,14 +36,16 @@ public final class TopicDenials {
     private static final Set<String> ALL_TOPICS = Set.of(SHARED_TOPICS, ".*", "^.*", "^.*$", ".+");
 
     private final Security security;
+    private final Topics topics;
     private final Principal user;
     private final String host;
     private long version = -1;
     private @Nullable Predicate<String> denied;
     private @Nullable SharedAddresses addresses;
 
-    public TopicDenials(Security security, Principal user, String host) {
+    public TopicDenials(Security security, Topics topics, Principal user, String host) {
         this.security = security;
+        this.topics = topics;
         this.user = user;
         this.host = host;
     }
@@ -97,8 +100,8 @@ public final class TopicDenials {
 
     /**
      * Returns which right the user lacks to send dead letters to an exchange, or null if it lacks
-     * none. The broker publishes dead letters in its own name, so the right to their topic is
-     * checked when the queue or policy is created.
+     * none. The broker publishes dead letters in its own name, so the rights to write and to create
+     * their topic are checked when the queue or policy is created.
      *
      * @param exchange the dead letter exchange, or null if it is not set
      * @param routingKey the dead letter routing key. If it is null, each message keeps its key,
@@ -109,21 +112,45 @@ public final class TopicDenials {
         if (!Exchange.AMQ_TOPIC.equals(exchange)) {
             return null;
         }
-        if (routingKey instanceof String key) {
-            String address = Addresses.shared(Words.of(key));
-            return grantsWriting(address, _ -> true)
-                    ? null
-                    : "user '%s' may not write to %s, the topic of the dead letters"
-                            .formatted(user.name(), address);
-        }
-        return grantsWriting("#", TopicDenials::coversAllTopics)
-                ? null
-                : "user '%s' may not write to all topics, so dead letters to exchange '%s' need a dead letter routing key"
-                        .formatted(user.name(), exchange);
+        return routingKey instanceof String key
+                ? missingRightTo(Addresses.shared(Words.of(key)))
+                : missingRightToAllTopics();
     }
 
-    private boolean grantsWriting(String address, Predicate<AccessRule> counted) {
-        return security.granted(user, host, Operation.WRITE, ResourceType.TOPIC, address, counted);
+    private @Nullable String missingRightTo(String address) {
+        if (!granted(Operation.WRITE, address, _ -> true)) {
+            return "user '%s' may not write to %s, the topic of the dead letters"
+                    .formatted(user.name(), address);
+        }
+        String topic = Addresses.topicOfShared(address);
+        return topics.find(user.tenant(), topic) != null
+                        || security.allowed(user, host, Operation.CREATE, ResourceType.TOPIC, topic)
+                ? null
+                : "user '%s' may not create topic '%s' for the dead letters"
+                        .formatted(user.name(), topic);
+    }
+
+    private @Nullable String missingRightToAllTopics() {
+        boolean writes = granted(Operation.WRITE, "#", TopicDenials::coversAllTopics);
+        boolean creates =
+                granted(Operation.CREATE, "#", TopicDenials::coversAllTopics)
+                        && denials(Operation.CREATE, TopicDenials::mayReachAQueue) == null;
+        return writes && creates
+                ? null
+                : "user '%s' may not %s all topics, so dead letters to exchange '%s' need a dead letter routing key"
+                        .formatted(user.name(), writes ? "create" : "write to", Exchange.AMQ_TOPIC);
+    }
+
+    private boolean granted(Operation operation, String address, Predicate<AccessRule> counted) {
+        return security.granted(user, host, operation, ResourceType.TOPIC, address, counted);
+    }
+
+    /**
+     * Returns true for a key of {@code amq.topic} outside {@link #SHARED_TOPICS}. The creator of a
+     * queue without a dead letter routing key needs no right to such a topic.
+     */
+    public static boolean namesTopicOfExchange(String key) {
+        return Addresses.shared(Words.of(key)).startsWith("amq.");
     }
 
     private static boolean coversAllTopics(AccessRule rule) {

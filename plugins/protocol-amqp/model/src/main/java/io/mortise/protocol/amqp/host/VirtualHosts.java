@@ -138,7 +138,7 @@ public final class VirtualHosts implements AutoCloseable {
 
     /** Returns a new test for the topics that a user is denied to read through queues. */
     public TopicDenials denials(Principal user, String host) {
-        return new TopicDenials(context.broker().security(), user, host);
+        return new TopicDenials(context.broker().security(), context.broker().topics(), user, host);
     }
 
     /** Returns the cluster-wide parameters. */

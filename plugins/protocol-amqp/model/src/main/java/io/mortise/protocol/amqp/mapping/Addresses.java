@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Maps exchanges and routing keys to broker addresses. An address is the exchange's prefix followed
@@ -40,6 +41,8 @@ public final class Addresses {
     static final String TRANSIENT_TOPIC = "amq.transient";
     static final String EXCHANGE_PREFIX = "amq.exchange.";
     private static final String STREAM_PREFIX = "amq.queue.";
+    private static final String CATCH_ALL_TOPIC = "mqtt";
+    private static final Pattern TOPIC_NAME = Pattern.compile("(?!\\.\\.?$)[a-zA-Z0-9._-]+");
 
     private static final int MAX_LEVELS = 190;
     private static final int MAX_NAME_CHARACTERS = 249;
@@ -116,6 +119,14 @@ public final class Addresses {
             address.add(sharedLevel(words.get(i), i == 0));
         }
         return address.toString();
+    }
+
+    /** Returns the topic of a shared address: its first level if that is a valid topic name. */
+    public static String topicOfShared(String address) {
+        String first = address.split("/", 2)[0];
+        return first.length() <= MAX_NAME_CHARACTERS && TOPIC_NAME.matcher(first).matches()
+                ? first
+                : CATCH_ALL_TOPIC;
     }
 
     /** Returns the routing key that an address has in {@code amq.topic}. */

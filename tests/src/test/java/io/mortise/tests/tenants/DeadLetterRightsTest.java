@@ -158,6 +158,56 @@ class DeadLetterRightsTest extends TenantFixture {
     }
 
     @Test
+    void aLaterQueueDoesNotRevealADeniedTopicThroughTheKeyOfAPolicy() throws Exception {
+        Account root = new Account("chief", "default").create(broker, "administrator");
+        Account denied = new Account("deputy", "default").create(broker, "administrator");
+        addRule(denied, "--deny --operation read wages");
+        String policy =
+                "{'vhost': '/', 'name': 'NAME', 'pattern': '^NAME', 'definition':"
+                        + " {'dead-letter-exchange': 'amq.direct', 'dead-letter-routing-key':"
+                        + " 'orders'}}";
+        call(denied, 201, "PUT", "/api/policies/%2F/put", policy.replace("NAME", "put"));
+        String definitions = "{'policies': [" + policy.replace("NAME", "import") + "]}";
+        call(denied, 204, "POST", "/api/definitions", definitions);
+        String object = policy.replace("'vhost': '/', ", "").replace("NAME", "topology");
+        call(denied, 200, "PUT", "/topology/policies", object);
+        call(root, 201, "PUT", "/api/policies/%2F/granted", policy.replace("NAME", "granted"));
+
+        try (Connection owner = root.amqp(broker, "/");
+                Device wages = root.mqtt(broker, "wages").subscribe("wages/#");
+                Device orders = denied.mqtt(broker, "orders").subscribe("orders/#")) {
+            for (String name : List.of("put", "import", "topology", "granted")) {
+                Channel channel = relay(owner, name, "amq.topic", "");
+                channel.queueBind(name, "amq.topic", "wages." + name);
+                wages.publish("wages/" + name, name);
+            }
+            assertThat(orders.receiveUntil("granted")).containsExactly("granted");
+
+            // The key still applies to the policy's own exchange.
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("put.plain", true, false, false, Map.of("x-message-ttl", 0));
+            channel.queueDeclare("dead", true, false, false, Map.of());
+            channel.queueBind("dead", "amq.direct", "orders");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "dead", true, letters);
+            publish(channel, "", "put.plain", "plain");
+            Await.until("the dead letter", () -> letters.contains("plain"));
+        }
+        call(denied, 204, "PUT", "/api/policies/%2F/put", policy.replace("NAME", "put"));
+    }
+
+    @Test
+    void aLaterQueueIgnoresAKeyThatTheAuthorOfThePolicyMayNotWrite() throws Exception {
+        Account boss = tenant("port");
+        call(clerk("port"), 201, "PUT", "/api/policies/port/p", keyPolicy("wages"));
+        try (Connection owner = boss.amqp(broker);
+                Device device = boss.mqtt(broker, "watch").subscribe("relay/#")) {
+            publish(relay(owner, "relay", "amq.topic", ""), "", "relay", "own key");
+            assertThat(device.receiveUntil("own key")).containsExactly("own key");
+        }
+    }
+
+    @Test
     void aMissingTopicNeedsTheRightToCreateIt() throws Exception {
         Account boss = tenant("mine");
         Account clerk = clerk("mine");

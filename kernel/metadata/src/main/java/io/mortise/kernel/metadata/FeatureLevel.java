@@ -68,7 +68,10 @@ public enum FeatureLevel {
     /**
      * AMQP 1.0: records may have the headers {@code m.b} and {@code m.t}, and selectors are typed.
      */
-    AMQP_1_0(15, 5);
+    AMQP_1_0(15, 5),
+
+    /** An AMQP policy may have the field {@code key-restricted}. */
+    RESTRICTED_POLICY_KEYS(16, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -96,7 +96,7 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
                             PolicyRoutes.put(
                                     policies(actor),
                                     LastingObjects.kind(policy),
-                                    TopologyCheck.toPolicy(policy)));
+                                    check.policyToStore(policy)));
         } else {
             send(actor, List.of(check.declaration()));
         }

@@ -6,6 +6,7 @@ import io.mortise.protocol.amqp.host.HostMetadata;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
+import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.TopicPermission;
 import io.mortise.protocol.amqp.host.TopicPermissions;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -201,16 +202,21 @@ final class ImportPlan {
         Policy policy = PolicyRoutes.policy(name, fields);
         Policies.check(kind, policy);
         TenantId tenant = host(where).tenant();
-        Principal author = caller.in(tenant);
-        if (author != null) {
-            PolicyRoutes.checkDenials(
-                    hosts.denials(author, caller.host()),
-                    hosts.exists(tenant) ? hosts.of(tenant) : null,
-                    policy);
-        }
+        Policy checked = checkAuthor(tenant, policy);
         then(
                 "policy '" + name + "'",
-                () -> PolicyRoutes.put(hosts.of(tenant).policies(), kind, policy));
+                () -> PolicyRoutes.put(hosts.of(tenant).policies(), kind, checked));
+    }
+
+    /** Checks a policy against the caller's denials, and returns the policy to store. */
+    private Policy checkAuthor(TenantId tenant, Policy policy) {
+        Principal author = caller.in(tenant);
+        if (author == null) {
+            return policy;
+        }
+        TopicDenials denials = hosts.denials(author, caller.host());
+        PolicyRoutes.checkDenials(denials, hosts.exists(tenant) ? hosts.of(tenant) : null, policy);
+        return PolicyRoutes.restrictKey(denials, policy, caller.is(Tag.ADMINISTRATOR));
     }
 
     private static Binding binding(Fields it) {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
-import io.mortise.protocol.amqp.codec.FieldValue;
-import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
@@ -90,7 +88,8 @@ final class PolicyRoutes {
         VirtualHost host = hosts.of(call.actor(hosts).tenant());
         checkDenials(denials, host, policy);
         // An administrator can give itself any permission.
-        if (!call.caller().is(Tag.ADMINISTRATOR) && !policies.list(kind).contains(policy)) {
+        boolean administrator = call.caller().is(Tag.ADMINISTRATOR);
+        if (!administrator && !policy.hasSameContent(policies.find(kind, policy.name()))) {
             String missing =
                     denials.missingDeadLetterRight(
                             deadLetterExchange(host, policy), policy.deadLetterRoutingKey());
@@ -98,7 +97,7 @@ final class PolicyRoutes {
                 throw ApiException.notAuthorised(missing);
             }
         }
-        return Answer.put(put(policies, kind, policy));
+        return Answer.put(put(policies, kind, restrictKey(denials, policy, administrator)));
     }
 
     /**
@@ -119,20 +118,32 @@ final class PolicyRoutes {
 
     private static boolean completesQueue(VirtualHost host, Policy policy) {
         return host.queues().stream()
-                .anyMatch(it -> deadLettersToTopicsWithoutKey(it) && policy.matches(it.name()));
+                .filter(it -> Policies.deadLettersToTopicsWithoutKey(it.arguments()))
+                .anyMatch(it -> policy.matches(it.name()));
     }
 
-    private static boolean deadLettersToTopicsWithoutKey(DeclaredQueue queue) {
-        FieldValue exchange = queue.arguments().get("x-dead-letter-exchange");
-        return exchange != null
-                && Exchange.AMQ_TOPIC.equals(exchange.value())
-                && queue.arguments().get("x-dead-letter-routing-key") == null;
+    /**
+     * Returns the policy with its dead letter routing key restricted if its author may not use that
+     * key with {@code amq.topic}. A queue that is declared later can name that exchange.
+     *
+     * @param onlyDenials true if the author needs no rule that allows the key's topic
+     */
+    static Policy restrictKey(TopicDenials denials, Policy policy, boolean onlyDenials) {
+        Object key = policy.deadLetterRoutingKey();
+        if (key == null) {
+            return policy;
+        }
+        boolean denied = denials.refusalOfDeadLetters(Exchange.AMQ_TOPIC) != null;
+        boolean lacksRight =
+                !onlyDenials && denials.missingDeadLetterRight(Exchange.AMQ_TOPIC, key) != null;
+        return policy.withKeyRestricted(denied || lacksRight);
     }
 
     /** Refuses a policy whose dead letters could reveal a topic that its author is denied. */
     static void checkDenials(TopicDenials denials, @Nullable VirtualHost host, Policy policy) {
         boolean unchanged =
-                host != null && policy.equals(host.policies().find(Kind.POLICY, policy.name()));
+                host != null
+                        && policy.hasSameContent(host.policies().find(Kind.POLICY, policy.name()));
         String refusal =
                 denials.refusalOfDeadLetters(
                         unchanged ? policy.deadLetterExchange() : deadLetterExchange(host, policy));

@@ -297,7 +297,12 @@ final class TopologyCheck {
         }
     }
 
-    static Policy toPolicy(PolicyObject wanted) {
+    /** Returns the policy, with its dead letter routing key restricted to the actor's rights. */
+    Policy policyToStore(PolicyObject wanted) {
+        return PolicyRoutes.restrictKey(denials(), toPolicy(wanted), /* onlyDenials= */ false);
+    }
+
+    private static Policy toPolicy(PolicyObject wanted) {
         return PolicyRoutes.policy(
                 wanted.name(),
                 new Fields(

@@ -3,6 +3,9 @@
 package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.security.RegularExpressions;
@@ -21,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -34,9 +39,16 @@ public final class Policies {
     private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
     private static final int MAX_TRIES = 100;
 
+    /**
+     * The feature level from which {@link Policy#keyRestricted} is stored. An earlier release could
+     * not replace or delete such a policy, because it would expect a text without the flag.
+     */
+    private static final int RESTRICTED_KEYS_LEVEL = 16;
+
     private final TenantId tenant;
     private final Definitions definitions;
     private final HostLimits limits;
+    private final IntSupplier featureLevel;
     private final Supplier<CompletionStage<Void>> applied;
     private final Map<Kind, Map<String, Entry>> all = new EnumMap<>(Kind.class);
 
@@ -48,7 +60,7 @@ public final class Policies {
         OPERATOR_POLICY
     }
 
-    private record Entry(Policy policy, Pattern pattern) {
+    private record Entry(Policy policy, Pattern pattern, AtomicBoolean warned) {
         boolean matches(String name) {
             return RegularExpressions.find(pattern, name, false);
         }
@@ -76,8 +88,10 @@ public final class Policies {
             TenantId tenant,
             Definitions definitions,
             HostLimits limits,
+            IntSupplier featureLevel,
             Supplier<CompletionStage<Void>> applied) {
         this.limits = limits;
+        this.featureLevel = featureLevel;
         this.tenant = tenant;
         this.definitions = definitions;
         this.applied = applied;
@@ -161,7 +175,7 @@ public final class Policies {
                 .replace(
                         StoredDefinition.name(tenant, kind, name),
                         before == null ? null : StoredDefinition.text(before),
-                        policy == null ? null : StoredDefinition.text(policy))
+                        policy == null ? null : StoredDefinition.text(toStore(policy, before)))
                 .thenCompose(
                         done -> {
                             if (done) {
@@ -177,12 +191,30 @@ public final class Policies {
                         });
     }
 
+    /**
+     * Returns the policy to store. An unchanged policy keeps its flag, so that a repeated import
+     * neither lifts a restriction nor disables another user's key.
+     */
+    private Policy toStore(Policy policy, @Nullable Policy before) {
+        if (before != null && policy.hasSameContent(before)) {
+            return before;
+        }
+        return policy.keyRestricted() && featureLevel.getAsInt() < RESTRICTED_KEYS_LEVEL
+                ? policy.withKeyRestricted(false)
+                : policy;
+    }
+
     /** Applies a committed change. A null policy is a deletion. */
     void defined(Kind kind, String name, @Nullable Policy policy) {
         if (policy == null) {
             of(kind).remove(name);
         } else {
-            of(kind).put(name, new Entry(policy, RegularExpressions.compile(policy.pattern())));
+            of(kind).put(
+                            name,
+                            new Entry(
+                                    policy,
+                                    RegularExpressions.compile(policy.pattern()),
+                                    new AtomicBoolean()));
         }
     }
 
@@ -202,6 +234,45 @@ public final class Policies {
                 it ->
                         it.target().isQueue(type)
                                 && PolicyKeys.areForQueue(type, it.definition().keySet()));
+    }
+
+    /**
+     * Returns the merged definition for a queue, without a restricted key that would apply to
+     * {@code amq.topic}. The dead letters then keep their own keys, for which the queue's creator
+     * was checked.
+     */
+    Map<String, Object> definitionFor(String queue, FieldTable arguments) {
+        Effective effective = ofQueue(queue, DeclaredQueue.type(arguments));
+        Policy policy = effective.policy();
+        if (policy == null
+                || !policy.keyRestricted()
+                || !deadLettersToTopicsWithoutKey(arguments)) {
+            return effective.definition();
+        }
+        Entry entry = of(Kind.POLICY).get(policy.name());
+        if (entry != null && !entry.warned.getAndSet(true)) {
+            LOG.warn(
+                    "Ignoring the dead letter routing key of policy '{}' in vhost '{}' for queues"
+                            + " that dead-letter to amq.topic, such as '{}', because its author"
+                            + " lacked the rights to use it there. To apply the key, delete the"
+                            + " policy and create it as a user with these rights",
+                    policy.name(),
+                    VirtualHosts.name(tenant),
+                    queue);
+        }
+        Map<String, Object> definition = new HashMap<>(effective.definition());
+        definition.remove("dead-letter-routing-key");
+        return definition;
+    }
+
+    /**
+     * Returns true if a queue's arguments send dead letters to {@code amq.topic} and set no key.
+     */
+    public static boolean deadLettersToTopicsWithoutKey(FieldTable arguments) {
+        FieldValue exchange = arguments.get("x-dead-letter-exchange");
+        return exchange != null
+                && Exchange.AMQ_TOPIC.equals(exchange.value())
+                && arguments.get("x-dead-letter-routing-key") == null;
     }
 
     /** Returns the policies that apply to an exchange name, whether or not the exchange exists. */

@@ -18,9 +18,26 @@ import java.util.regex.PatternSyntaxException;
  * @param priority only the matching policy with the highest priority applies
  * @param definition the settings, named like the arguments without the {@code x-} prefix; each
  *     value is a String, Long, Boolean or a List of these
+ * @param keyRestricted whether the author lacked the rights to use the dead letter routing key with
+ *     {@code amq.topic}. No API shows or accepts this flag
  */
 public record Policy(
-        String name, String pattern, Target target, long priority, Map<String, Object> definition) {
+        String name,
+        String pattern,
+        Target target,
+        long priority,
+        Map<String, Object> definition,
+        boolean keyRestricted) {
+
+    /** Creates a policy whose dead letter routing key applies to every exchange. */
+    public Policy(
+            String name,
+            String pattern,
+            Target target,
+            long priority,
+            Map<String, Object> definition) {
+        this(name, pattern, target, priority, definition, false);
+    }
 
     /**
      * Validates the policy.
@@ -42,6 +59,16 @@ public record Policy(
             throw new IllegalArgumentException("a policy setting has no value");
         }
         definition = Map.copyOf(settings);
+    }
+
+    /** Returns a copy with the given value of {@link #keyRestricted}. */
+    public Policy withKeyRestricted(boolean restricted) {
+        return new Policy(name, pattern, target, priority, definition, restricted);
+    }
+
+    /** Returns true if the policies are equal except for {@link #keyRestricted}. */
+    public boolean hasSameContent(@Nullable Policy other) {
+        return other != null && equals(other.withKeyRestricted(keyRestricted));
     }
 
     /** Returns the value of {@code dead-letter-exchange}, or null if it is not set. */

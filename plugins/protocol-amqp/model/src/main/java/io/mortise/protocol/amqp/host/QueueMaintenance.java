@@ -121,7 +121,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
 
     /** Returns the merged policy definition for a queue with this name and these arguments. */
     Map<String, Object> policies(String name, FieldTable arguments) {
-        return host.policies().ofQueue(name, DeclaredQueue.type(arguments)).definition();
+        return host.policies().definitionFor(name, arguments);
     }
 
     /** Starts maintaining a queue. */

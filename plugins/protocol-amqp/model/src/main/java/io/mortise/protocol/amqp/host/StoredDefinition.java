@@ -36,6 +36,7 @@ final class StoredDefinition {
     private static final String POLICY = "policy/";
     private static final String OPERATOR_POLICY = "operator-policy/";
     private static final String TOPIC_PERMISSION = "topic-permission/";
+    private static final String KEY_RESTRICTED = "key-restricted";
 
     private StoredDefinition() {}
 
@@ -97,6 +98,9 @@ final class StoredDefinition {
         fields.put("apply-to", policy.target().wireName());
         fields.put("priority", policy.priority());
         fields.put("definition", new TreeMap<>(policy.definition()));
+        if (policy.keyRestricted()) {
+            fields.put(KEY_RESTRICTED, true);
+        }
         return write(fields);
     }
 
@@ -156,7 +160,8 @@ final class StoredDefinition {
                 string(fields, "pattern"),
                 Policy.Target.of(string(fields, "apply-to")),
                 (Long) value(fields, "priority"),
-                definition);
+                definition,
+                fields.get(KEY_RESTRICTED) != null);
     }
 
     private static Object plain(FieldValue value) {

@@ -36,9 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +89,10 @@ public final class ActiveNodeLink implements AutoCloseable {
     private final Metadata metadata;
     private final AdminForwarding forwarding = new AdminForwarding();
     private final Set<Integer> asking = new HashSet<>();
+
+    /** The connections to members that were not active. Each new one costs a TLS handshake. */
+    private final Map<Peer, PeerClient> kept = new HashMap<>();
+
     private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
     private final Set<String> logged = new HashSet<>();
     private @Nullable Client client;
@@ -211,6 +217,9 @@ public final class ActiveNodeLink implements AutoCloseable {
         }
         if (stream == null || silentTicks >= TICKS_PER_SECOND) {
             search();
+        } else {
+            kept.values().forEach(PeerClient::disconnect);
+            kept.clear();
         }
     }
 
@@ -228,15 +237,18 @@ public final class ActiveNodeLink implements AutoCloseable {
             if (!closed
                     && (last == null || last.member.id() != member.id())
                     && asking.add(member.id())) {
-                scheduler.execute(() -> ask(member, request));
+                PeerClient connection =
+                        Objects.requireNonNullElseGet(
+                                kept.remove(member),
+                                () -> link.client(member.host(), member.port() + 1));
+                scheduler.execute(() -> ask(member, connection, request));
             }
         }
     }
 
-    private void ask(Peer member, BrokerHello request) {
+    private void ask(Peer member, PeerClient connection, BrokerHello request) {
         RelayTarget relay =
                 link.relayTarget(member.id(), member.host(), member.port() + 1, scheduler::execute);
-        PeerClient connection = link.client(member.host(), member.port() + 1);
         var _ =
                 connection
                         .request(FrameKind.STREAM, NodeJson.encode(request))
@@ -250,6 +262,8 @@ public final class ActiveNodeLink implements AutoCloseable {
                                                         PeerException.of(failure).getMessage()));
                                     } else if (response.length == 0) {
                                         failures.put(member.id(), "it is not active");
+                                        kept.put(member, connection);
+                                        return;
                                     } else if (!closed && request.token().equals(hello.token())) {
                                         answered(
                                                 new Active(

@@ -385,18 +385,19 @@ public final class PeerLink implements AutoCloseable {
                                                     context,
                                                     FrameKind.STREAM,
                                                     answer.response(),
-                                                    () ->
-                                                            handOver(
-                                                                    context.channel(),
-                                                                    answer.taker()));
+                                                    () -> handOver(context.channel(), answer));
                                         }
                                     },
                                     context.executor());
         }
 
-        /** Each further attempt of a broker node would delay the start by a TLS handshake. */
+        /** A broker node that waits here is served as soon as this node has started. */
         private boolean mayWaitForStart() {
-            return starting.getAsBoolean() && connections.size() < MAX_CONNECTIONS / 2;
+            return starting.getAsBoolean() && hasSpareConnections();
+        }
+
+        private boolean hasSpareConnections() {
+            return connections.size() < MAX_CONNECTIONS / 2;
         }
 
         private void retryStream(ChannelHandlerContext context, byte[] request, int retries) {
@@ -411,10 +412,15 @@ public final class PeerLink implements AutoCloseable {
                             .schedule(retry, ADMISSION_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
 
-        /** A refused node does not keep one of the link's few connections. */
-        private void handOver(Channel channel, @Nullable Consumer<Channel> taker) {
+        /**
+         * A refused node keeps one of the link's few connections only if it will soon ask again.
+         */
+        private void handOver(Channel channel, StreamAnswer answer) {
+            Consumer<Channel> taker = answer.taker();
             if (taker == null) {
-                var _ = channel.close();
+                if (answer.response().length > 0 || !hasSpareConnections()) {
+                    var _ = channel.close();
+                }
                 return;
             }
             channel.config().setAutoRead(false);

@@ -39,6 +39,7 @@ final class PeerLinkTest {
     private static final String HOST = LOOPBACK.getHostAddress();
     private static final String PLAIN_GREETING = "4d504c4b00";
     private static final String EMPTY_REQUEST = "000000000101";
+    private static final String EMPTY_STREAM_REQUEST = "000000000106";
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private final int port = FreePorts.next();
@@ -190,6 +191,24 @@ final class PeerLinkTest {
                                 .handle((_, error) -> error == null)
                                 .toCompletableFuture()
                                 .join());
+    }
+
+    @Test
+    void aNodeThatIsNotActiveKeepsTheConnectionOfABrokerNodeWhileItHasSpareOnes() throws Exception {
+        echo(port, null, LONG);
+        byte[] request = HexFormat.of().parseHex(EMPTY_STREAM_REQUEST);
+        Socket node = send(PLAIN_GREETING);
+        assertThat(node.getInputStream().readNBytes(5)).hasSize(5);
+        for (int i = 0; i < 3; i++) {
+            node.getOutputStream().write(request);
+            assertThat(node.getInputStream().readNBytes(request.length)).isEqualTo(request);
+        }
+
+        for (int i = 0; i < PeerLink.MAX_CONNECTIONS / 2; i++) {
+            assertThat(send("").getInputStream().readNBytes(5)).hasSize(5);
+        }
+        node.getOutputStream().write(request);
+        assertThat(readUntilClosed(node)).isEqualTo(EMPTY_STREAM_REQUEST);
     }
 
     @Test

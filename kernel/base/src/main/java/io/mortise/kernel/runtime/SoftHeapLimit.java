@@ -6,6 +6,7 @@ package io.mortise.kernel.runtime;
 import com.sun.management.HotSpotDiagnosticMXBean;
 
 import java.lang.management.ManagementFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps ZGC's heap near what the broker needs. ZGC collects only as often as it must to stay below
@@ -28,7 +29,16 @@ public final class SoftHeapLimit {
      */
     private static final int CALM_SAMPLES = 40;
 
+    /** The room while the broker loads its state, and the samples for which that lasts. */
+    private static final long RECOVERY_ROOM_BYTES = 1L << 30;
+
+    private static final int RECOVERY_SAMPLES = 120;
+
+    private static final SoftHeapLimit OF_PROCESS =
+            new SoftHeapLimit(Runtime.getRuntime().maxMemory());
+
     private final long maxBytes;
+    private final AtomicInteger recoverySamples = new AtomicInteger();
     private long roomBytes = MIN_ROOM_BYTES;
     private long recentMillis;
     private int samples;
@@ -40,9 +50,21 @@ public final class SoftHeapLimit {
     /** Adjusts the limit for the rest of the process's life, if the launcher has asked for that. */
     public static void start() {
         if (Boolean.getBoolean("mortise.heap.adaptive")) {
-            var limit = new SoftHeapLimit(Runtime.getRuntime().maxMemory());
-            Thread.ofPlatform().daemon().name("mortise-heap-limit").start(limit::adjust);
+
+            Thread.ofPlatform().daemon().name("mortise-heap-limit").start(OF_PROCESS::adjust);
         }
+    }
+
+    /**
+     * Raises the limit for half a minute. Collections during a recovery free little, and take the
+     * CPU time that clients are waiting for.
+     */
+    public static void expectRecovery() {
+        OF_PROCESS.beginRecovery();
+    }
+
+    void beginRecovery() {
+        recoverySamples.set(RECOVERY_SAMPLES);
     }
 
     private void adjust() {
@@ -80,7 +102,12 @@ public final class SoftHeapLimit {
         } else if (samples == CALM_SAMPLES) {
             resize(recentMillis < busyMillis / 4 ? roomBytes / 2 : roomBytes);
         }
-        return Math.min(maxBytes, longLivedBytes + longLivedBytes / 4 + roomBytes);
+        boolean recovering = recoverySamples.getAndUpdate(it -> Math.max(0, it - 1)) > 0;
+        return Math.min(
+                maxBytes,
+                longLivedBytes
+                        + longLivedBytes / 4
+                        + (recovering ? RECOVERY_ROOM_BYTES : roomBytes));
     }
 
     private void resize(long bytes) {

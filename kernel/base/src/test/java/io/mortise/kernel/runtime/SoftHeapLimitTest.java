@@ -34,4 +34,11 @@ final class SoftHeapLimitTest {
         assertThat(after(200, 0, 10)).as("a steady load").isEqualTo(384);
         assertThat(after(200, 0, 0)).isEqualTo(48);
     }
+
+    @Test
+    void aRecoveryGetsMoreRoomForHalfAMinute() {
+        limit.beginRecovery();
+        assertThat(after(120, 40, 0)).isEqualTo(50 + 1_024);
+        assertThat(after(1, 40, 0)).isEqualTo(50 + 48);
+    }
 }

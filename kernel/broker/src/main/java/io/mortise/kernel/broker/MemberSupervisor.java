@@ -7,6 +7,7 @@ import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.runtime.SoftHeapLimit;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -236,6 +237,7 @@ final class MemberSupervisor implements AutoCloseable {
     private @Nullable String activate(long term) throws InterruptedException {
         long electedNanos = clock.nanoTime();
         LOG.info("Node {} is elected in term {} and starts serving clients", nodeId, term);
+        SoftHeapLimit.expectRecovery();
         try {
             current.activate();
         } catch (IOException | RuntimeException failed) {

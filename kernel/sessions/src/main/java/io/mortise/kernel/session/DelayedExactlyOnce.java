@@ -109,7 +109,7 @@ final class DelayedExactlyOnce {
             sessions.each(
                     shard,
                     (_, session) ->
-                            session.inbound.values().stream()
+                            session.inbound().values().stream()
                                     .filter(place -> place.partition().equals(HELD))
                                     .forEach(place -> ids.add(place.offset())));
         }

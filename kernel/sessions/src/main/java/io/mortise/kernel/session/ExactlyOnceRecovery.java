@@ -237,7 +237,7 @@ final class ExactlyOnceRecovery {
                 return true; // No client will retransmit it.
             }
             Place here = new Place(PartitionKey.of(partition), offset);
-            if (here.equals(stored.inbound.get(id.identifier()))) {
+            if (here.equals(stored.inbound().get(id.identifier()))) {
                 known.add(new Known(key, id.identifier(), offset));
             }
             return stored.saw(id.sequence());
@@ -298,12 +298,13 @@ final class ExactlyOnceRecovery {
                     sessions.each(
                             shard,
                             (key, stored) ->
-                                    stored.inbound.forEach(
-                                            (id, place) -> {
-                                                if (place.partition().equals(here)) {
-                                                    visitor.note(key, id, place);
-                                                }
-                                            }));
+                                    stored.inbound()
+                                            .forEach(
+                                                    (id, place) -> {
+                                                        if (place.partition().equals(here)) {
+                                                            visitor.note(key, id, place);
+                                                        }
+                                                    }));
                 }
             }
         }

@@ -60,7 +60,7 @@ final class LendingFrames {
         static Connect read(ByteBuf in) {
             return new Connect(
                     SessionFields.readPrincipal(in),
-                    Wire.getText(in),
+                    SessionFields.sharedHost(Wire.getText(in)),
                     Wire.getText(in),
                     in.readBoolean(),
                     in.readLong(),

@@ -97,14 +97,11 @@ final class OfflineSessions {
      */
     void takeOver(StateLog.Shard<StoredSession> shard) {
         List<String> orphans = new ArrayList<>();
-        List<String> all = new ArrayList<>();
+        List<String> offline = new ArrayList<>();
         log.each(
                 shard,
                 (key, stored) -> {
-                    all.add(key);
-                    if (lostConnection(stored)) {
-                        orphans.add(key);
-                    }
+                    (lostConnection(stored) ? orphans : offline).add(key);
                 });
         for (String key : orphans) {
             Job job = new Job(key);
@@ -112,9 +109,10 @@ final class OfflineSessions {
                 log.pin(key, job);
                 job.append(SessionEvents.disconnected(services.clock().wallMillis(), true));
                 job.release();
+                offline.add(key);
             }
         }
-        all.forEach(this::disconnected);
+        offline.forEach(this::disconnected);
     }
 
     /**

@@ -247,7 +247,7 @@ final class OnlineSession
         now.filterStarts.addAll(filterStarts());
         inFlight.each(
                 (id, state, qos, partition, place) ->
-                        now.outbound.put(
+                        now.putOutbound(
                                 id, new StoredSession.Outbound(state, qos, partition, place)));
         return now;
     }

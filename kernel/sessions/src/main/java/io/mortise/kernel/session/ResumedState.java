@@ -46,17 +46,17 @@ final class ResumedState {
         this.present = present;
         this.incarnation = incarnation;
         this.subscriptions = List.copyOf(stored.subscriptions.values());
-        this.inbound = Map.copyOf(stored.inbound);
+        this.inbound = Map.copyOf(stored.inbound());
         this.lastIdentifier = stored.lastIdentifier;
         this.lastSequence = stored.lastSequence();
         this.cutOffAtMillis = stored.cutOffAtMillis;
         this.expirySeconds = expirySeconds;
         this.positions = stored.savedPositions();
-        this.outbound = stored.outbound.isEmpty() ? Map.of() : new LinkedHashMap<>();
+        this.outbound = stored.outbound().isEmpty() ? Map.of() : new LinkedHashMap<>();
         filterStarts.addAll(stored.filterStarts);
         filterForms.putAll(stored.filterForms);
         stored.positions.forEach(this::copy);
-        inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound.get(id)));
+        inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound().get(id)));
     }
 
     /** Creates the state of a new session. */
@@ -96,9 +96,12 @@ final class ResumedState {
      * oldest is the first one after the last assigned.
      */
     private static List<Integer> inOrderOfSending(StoredSession stored) {
+        if (stored.outbound().isEmpty()) {
+            return List.of();
+        }
         List<Integer> order =
-                new ArrayList<>(stored.outbound.tailMap(stored.lastIdentifier, false).keySet());
-        order.addAll(stored.outbound.headMap(stored.lastIdentifier, true).keySet());
+                new ArrayList<>(stored.outbound().tailMap(stored.lastIdentifier, false).keySet());
+        order.addAll(stored.outbound().headMap(stored.lastIdentifier, true).keySet());
         return order;
     }
 

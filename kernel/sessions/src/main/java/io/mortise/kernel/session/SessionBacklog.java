@@ -57,9 +57,9 @@ final class SessionBacklog {
         this.stored = connected ? null : ResumedState.of(session, session.expirySeconds);
         this.subscriptions = List.copyOf(session.subscriptions.values());
         this.positions = session.savedPositions();
-        this.inFlightCount = session.outbound.size();
+        this.inFlightCount = session.outbound().size();
         filterStarts.addAll(session.filterStarts);
-        for (Outbound sent : session.outbound.values()) {
+        for (Outbound sent : session.outbound().values()) {
             addInFlight(sent.state(), sent.partition());
         }
     }

@@ -281,9 +281,16 @@ public final class SessionDirectory {
             return new SessionContents(List.of(), List.of(), null);
         }
         List<Unacknowledged> inFlight = new ArrayList<>();
-        stored.outbound.forEach(
-                (id, it) ->
-                        inFlight.add(shown(id, it.state(), it.qos(), it.partition(), it.place())));
+        stored.outbound()
+                .forEach(
+                        (id, it) ->
+                                inFlight.add(
+                                        shown(
+                                                id,
+                                                it.state(),
+                                                it.qos(),
+                                                it.partition(),
+                                                it.place())));
         Will will =
                 stored.will == null
                         ? null

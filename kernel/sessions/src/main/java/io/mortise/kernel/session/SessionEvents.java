@@ -186,7 +186,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     /** Returns the events that give up the exactly-once publishes which a failover has lost. */
     static List<ByteBuf> skippedGaps(@Nullable StoredSession session) {
-        return session == null
+        return session == null || session.seenBeyond().isEmpty()
                 ? List.of()
                 : LongStream.range(session.seen + 1, session.lastSequence())
                         .filter(it -> !session.saw(it))
@@ -259,12 +259,11 @@ final class SessionEvents implements StateCodec<StoredSession> {
         session.incarnation = in.readLong();
         session.expirySeconds = in.readLong();
         session.principal = readPrincipal(in);
-        session.host = readText(in);
+        session.host = SessionFields.sharedHost(readText(in));
         session.will = readBlob(in);
         session.willDelaySeconds = in.readLong();
         session.disconnectedAtMillis = StoredSession.CONNECTED;
-        session.seen = session.lastSequence(); // Missing publishes are no longer pending.
-        session.seenBeyond.clear();
+        session.closeGaps();
         return session;
     }
 
@@ -295,13 +294,13 @@ final class SessionEvents implements StateCodec<StoredSession> {
             case FILTER_STARTS_REACHED -> session.filterStarts.clear();
             case POSITIONS -> applyPositions(session, in);
             case OUTBOUND -> {
-                session.outbound.put(in.readUnsignedShort(), readOutbound(in));
+                session.putOutbound(in.readUnsignedShort(), readOutbound(in));
                 readRetained(session, in);
             }
             case RECEIVED -> received(session, in.readUnsignedShort());
-            case COMPLETED -> session.outbound.remove(in.readUnsignedShort());
+            case COMPLETED -> session.removeOutbound(in.readUnsignedShort());
             case INBOUND -> applyInbound(session, in);
-            case RELEASED -> session.inbound.remove(in.readUnsignedShort());
+            case RELEASED -> session.removeInbound(in.readUnsignedShort());
             case SAVED -> session.replacePositions(SavedPositions.read(in));
             case CLOSED, FIXED_WIDTH_CLOSED -> applyClosed(session, kind, in);
             case EXPIRY -> session.expirySeconds = in.readLong();
@@ -333,12 +332,12 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     private static void received(StoredSession session, int id) {
-        Outbound known = session.outbound.get(id);
+        Outbound known = session.outbound().get(id);
         if (known == null) {
             return;
         }
         PartitionKey partition = known.partition();
-        session.outbound.put(id, known.as(InFlight.RECEIVED));
+        session.putOutbound(id, known.as(InFlight.RECEIVED));
         if (partition != null) {
             session.position(partition).finish(known.place());
         }
@@ -354,7 +353,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         boolean isNew = !session.saw(sequence);
         session.see(sequence);
         if (isNew && id != 0) {
-            session.inbound.put(id, new Place(readPartition(in), in.readLong()));
+            session.putInbound(id, new Place(readPartition(in), in.readLong()));
         }
     }
 
@@ -366,9 +365,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
             applyPositions(session, in);
         }
         session.lastIdentifier = in.readUnsignedShort();
-        session.outbound.clear();
+        session.clearOutbound();
         for (int i = in.readInt(); i > 0; i--) {
-            session.outbound.put(in.readUnsignedShort(), readOutbound(in));
+            session.putOutbound(in.readUnsignedShort(), readOutbound(in));
         }
         readRetained(session, in);
     }
@@ -397,7 +396,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
     @Override
     public boolean mustStayInMemory(StoredSession session) {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
-                || !session.inbound.isEmpty()
+                || !session.inbound().isEmpty()
                 || session.unsettled()
                 || session.sharesOrClaims()
                 || !session.takenOver().isEmpty();

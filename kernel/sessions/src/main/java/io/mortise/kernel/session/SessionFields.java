@@ -39,15 +39,38 @@ final class SessionFields {
 
     static final PartitionKey NO_PARTITION = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
 
+    private static final int MAX_SHARED_FILTER_CHARS = 256;
     private static final RecentValues<TenantId> TENANTS = new RecentValues<>();
     private static final RecentValues<Principal> PRINCIPALS = new RecentValues<>();
     private static final RecentValues<PartitionKey> PARTITIONS = new RecentValues<>();
+
+    private static final RecentValues<Subscription> SUBSCRIPTIONS = new RecentValues<>();
+    private static final RecentValues<String> HOSTS = new RecentValues<>();
 
     private SessionFields() {}
 
     /** Returns an equal key, which other sessions may also reference. */
     static PartitionKey shared(PartitionKey partition) {
         return PARTITIONS.share(partition);
+    }
+
+    static Principal shared(Principal principal) {
+        return PRINCIPALS.share(
+                new Principal(
+                        TENANTS.share(principal.tenant()),
+                        principal.name(),
+                        principal.anonymous()));
+    }
+
+    /** The size of a filter is limited, because the last ones outlive their sessions. */
+    static Subscription shared(Subscription subscription) {
+        return subscription.filter().text().length() > MAX_SHARED_FILTER_CHARS
+                ? subscription
+                : SUBSCRIPTIONS.share(subscription);
+    }
+
+    static String sharedHost(String host) {
+        return HOSTS.share(host);
     }
 
     static ByteBuf writeTopic(ByteBuf out, TopicId topic) {
@@ -124,7 +147,10 @@ final class SessionFields {
             int id = in.readUnsignedShort();
             RetainedPlace place =
                     new RetainedPlace(readText(in), readPartition(in), in.readInt(), in.readLong());
-            session.outbound.computeIfPresent(id, (same, outbound) -> outbound.of(place));
+            Outbound known = session.outbound().get(id);
+            if (known != null) {
+                session.putOutbound(id, known.of(place));
+            }
         }
     }
 
@@ -144,14 +170,15 @@ final class SessionFields {
         boolean noLocal = in.readBoolean();
         boolean retainAsPublished = in.readBoolean();
         int handling = in.readByte();
-        return new Subscription(
-                filter,
-                qos,
-                noLocal,
-                retainAsPublished,
-                RETAIN_HANDLINGS[handling & ~EXCLUSIVE],
-                in.readInt(),
-                (handling & EXCLUSIVE) != 0);
+        return shared(
+                new Subscription(
+                        filter,
+                        qos,
+                        noLocal,
+                        retainAsPublished,
+                        RETAIN_HANDLINGS[handling & ~EXCLUSIVE],
+                        in.readInt(),
+                        (handling & EXCLUSIVE) != 0));
     }
 
     static void writePrincipal(ByteBuf out, Principal principal) {
@@ -161,8 +188,7 @@ final class SessionFields {
     }
 
     static Principal readPrincipal(ByteBuf in) {
-        TenantId tenant = TENANTS.share(new TenantId(readText(in)));
-        return PRINCIPALS.share(new Principal(tenant, readText(in), in.readBoolean()));
+        return shared(new Principal(new TenantId(readText(in)), readText(in), in.readBoolean()));
     }
 
     static void writeText(ByteBuf out, String text) {

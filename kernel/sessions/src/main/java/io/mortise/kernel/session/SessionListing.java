@@ -15,10 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * event loop.
  */
 final class SessionListing {
-    static final int ROUND_SESSIONS = 1024;
+    /** The first rounds are small, because the requests that have waited arrive beside them. */
+    private static final int FIRST_ROUND_SESSIONS = 8;
+
+    static final int MAX_ROUND_SESSIONS = 512;
 
     private final NodeStream stream;
     private final ArrayDeque<BorrowedSession> waiting;
+    private int roundSessions = FIRST_ROUND_SESSIONS;
 
     private SessionListing(NodeStream stream, Collection<BorrowedSession> sessions) {
         this.stream = stream;
@@ -40,7 +44,8 @@ final class SessionListing {
             stream.send(Signal.LISTED);
             return;
         }
-        int count = Math.min(ROUND_SESSIONS, waiting.size());
+        int count = Math.min(roundSessions, waiting.size());
+        roundSessions = Math.min(roundSessions + roundSessions / 2, MAX_ROUND_SESSIONS);
         var unanswered = new AtomicInteger(count);
         Runnable answered =
                 () -> {

@@ -79,13 +79,15 @@ final class SessionStateFormat {
         session.expirySeconds = Varint.readLong(in);
         session.disconnectedAtMillis = Varint.readLong(in);
         session.principal =
-                new Principal(new TenantId(readString(in)), readString(in), in.readBoolean());
+                SessionFields.shared(
+                        new Principal(
+                                new TenantId(readString(in)), readString(in), in.readBoolean()));
         session.host = readString(in);
         session.will = readBytes(in);
         session.willDelaySeconds = Varint.readLong(in);
         session.lastIdentifier = readInt(in);
         for (int i = readInt(in); i > 0; i--) {
-            Subscription subscription = subscription(in);
+            Subscription subscription = SessionFields.shared(subscription(in));
             session.subscriptions.put(subscription.filter().text(), subscription);
         }
         session.replacePositions(SavedPositions.read(in));
@@ -139,15 +141,15 @@ final class SessionStateFormat {
 
     /** Returns true if the session has any state of QoS 1 or 2 exchanges with the client. */
     private static boolean hasExchanges(StoredSession session) {
-        return !session.outbound.isEmpty()
-                || !session.inbound.isEmpty()
+        return !session.outbound().isEmpty()
+                || !session.inbound().isEmpty()
                 || session.lastSequence() != 0
                 || session.cutOffAtMillis != Long.MIN_VALUE;
     }
 
     private static void writeExchanges(StoredSession session, ByteBuf out) {
-        out.writeInt(session.outbound.size());
-        session.outbound.forEach((id, outbound) -> writeOutbound(out.writeShort(id), outbound));
+        out.writeInt(session.outbound().size());
+        session.outbound().forEach((id, outbound) -> writeOutbound(out.writeShort(id), outbound));
         encodeInbound(session, out);
         out.writeLong(session.cutOffAtMillis);
         writeRetained(out, retained(session));
@@ -183,7 +185,7 @@ final class SessionStateFormat {
 
     private static void readExchanges(StoredSession session, ByteBuf in) {
         for (int i = in.readInt(); i > 0; i--) {
-            session.outbound.put(in.readUnsignedShort(), readOutbound(in));
+            session.putOutbound(in.readUnsignedShort(), readOutbound(in));
         }
         readInbound(session, in);
         if (in.isReadable()) { // The format of release 0.3 ends here.
@@ -194,35 +196,36 @@ final class SessionStateFormat {
 
     private static Map<Integer, RetainedPlace> retained(StoredSession session) {
         Map<Integer, RetainedPlace> found = new TreeMap<>();
-        session.outbound.forEach(
-                (id, outbound) -> {
-                    if (outbound.retained() != null) {
-                        found.put(id, outbound.retained());
-                    }
-                });
+        session.outbound()
+                .forEach(
+                        (id, outbound) -> {
+                            if (outbound.retained() != null) {
+                                found.put(id, outbound.retained());
+                            }
+                        });
         return found;
     }
 
     private static void encodeInbound(StoredSession session, ByteBuf out) {
-        out.writeInt(session.inbound.size());
-        session.inbound.forEach(
-                (id, place) -> {
-                    out.writeShort(id);
-                    writePartition(out, place.partition());
-                    out.writeLong(place.offset());
-                });
-        out.writeLong(session.seen).writeInt(session.seenBeyond.size());
-        session.seenBeyond.forEach(out::writeLong);
+        out.writeInt(session.inbound().size());
+        session.inbound()
+                .forEach(
+                        (id, place) -> {
+                            out.writeShort(id);
+                            writePartition(out, place.partition());
+                            out.writeLong(place.offset());
+                        });
+        out.writeLong(session.seen).writeInt(session.seenBeyond().size());
+        session.seenBeyond().forEach(out::writeLong);
     }
 
     private static void readInbound(StoredSession session, ByteBuf in) {
         for (int i = in.readInt(); i > 0; i--) {
-            session.inbound.put(
-                    in.readUnsignedShort(), new Place(readPartition(in), in.readLong()));
+            session.putInbound(in.readUnsignedShort(), new Place(readPartition(in), in.readLong()));
         }
         session.seen = in.readLong();
         for (int i = in.readInt(); i > 0; i--) {
-            session.seenBeyond.add(in.readLong());
+            session.see(in.readLong());
         }
     }
 

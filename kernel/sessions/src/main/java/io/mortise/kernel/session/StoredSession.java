@@ -12,10 +12,12 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -139,7 +141,9 @@ final class StoredSession extends IncrementalState {
     long tableId = PositionTable.NONE.id();
 
     final Map<PartitionKey, Position> positions = HashMap.newHashMap(4);
-    final TreeMap<Integer, Outbound> outbound = new TreeMap<>();
+
+    // Few sessions have an unfinished exchange, so their three collections are allocated on demand.
+    private @Nullable TreeMap<Integer, Outbound> outbound;
     int lastIdentifier;
 
     /**
@@ -149,7 +153,7 @@ final class StoredSession extends IncrementalState {
     long cutOffAtMillis = Long.MIN_VALUE;
 
     /** Identifiers of exactly-once publishes that the client has not released. */
-    final Map<Integer, Place> inbound = new HashMap<>();
+    private @Nullable Map<Integer, Place> inbound;
 
     /** The partition and offset of the record of an inbound publish. */
     record Place(PartitionKey partition, long offset) {}
@@ -160,25 +164,71 @@ final class StoredSession extends IncrementalState {
      */
     long seen;
 
-    final TreeSet<Long> seenBeyond = new TreeSet<>();
+    private @Nullable TreeSet<Long> seenBeyond;
+
+    /** Returns the messages in flight by their identifiers. The caller must not change the map. */
+    NavigableMap<Integer, Outbound> outbound() {
+        return outbound == null ? Collections.emptyNavigableMap() : outbound;
+    }
+
+    void putOutbound(int id, Outbound message) {
+        outbound = outbound == null ? new TreeMap<>() : outbound;
+        outbound.put(id, message);
+    }
+
+    void removeOutbound(int id) {
+        if (outbound != null) {
+            outbound.remove(id);
+        }
+    }
+
+    void clearOutbound() {
+        outbound = null;
+    }
+
+    /** Returns the unreleased publishes. The caller must not change the map. */
+    Map<Integer, Place> inbound() {
+        return inbound == null ? Map.of() : inbound;
+    }
+
+    void putInbound(int id, Place place) {
+        inbound = inbound == null ? new HashMap<>() : inbound;
+        inbound.put(id, place);
+    }
+
+    void removeInbound(int id) {
+        if (inbound != null) {
+            inbound.remove(id);
+        }
+    }
+
+    Set<Long> seenBeyond() {
+        return seenBeyond == null ? Set.of() : seenBeyond;
+    }
 
     void see(long sequence) {
         if (sequence <= seen) {
             return;
         }
+        seenBeyond = seenBeyond == null ? new TreeSet<>() : seenBeyond;
         seenBeyond.add(sequence);
-        while (!seenBeyond.isEmpty() && seenBeyond.first() == seen + 1) {
+        while (seenBeyond.remove(seen + 1)) {
             seen++;
-            seenBeyond.pollFirst();
         }
     }
 
+    /** Stops waiting for the publishes that are missing before the last one. */
+    void closeGaps() {
+        seen = lastSequence();
+        seenBeyond = null;
+    }
+
     boolean saw(long sequence) {
-        return sequence <= seen || seenBeyond.contains(sequence);
+        return sequence <= seen || seenBeyond().contains(sequence);
     }
 
     long lastSequence() {
-        return seenBeyond.isEmpty() ? seen : seenBeyond.last();
+        return seenBeyond == null || seenBeyond.isEmpty() ? seen : seenBeyond.last();
     }
 
     /**
@@ -225,7 +275,7 @@ final class StoredSession extends IncrementalState {
 
     /** Returns the messages in flight that the session has taken over from shared subscriptions. */
     List<RetainedPlace> takenOver() {
-        return outbound.isEmpty()
+        return outbound == null
                 ? List.of()
                 : outbound.values().stream()
                         .map(Outbound::retained)

@@ -48,7 +48,7 @@ record UserChange(ClientIdentity owner, ClientIdentity next, List<AddressFilter>
         List<AddressFilter> subscribed =
                 stored.subscriptions.values().stream().map(Subscription::filter).toList();
         Stream<AddressFilter> inFlight =
-                stored.outbound.values().stream()
+                stored.outbound().values().stream()
                         .map(StoredSession.Outbound::partition)
                         .filter(Objects::nonNull)
                         .map(it -> topics.find(it.topic()))

@@ -99,7 +99,7 @@ class LentSessionTest {
     void aSessionWithARequestIsNamedBeforeIdleOnes() {
         MemoryPartition log = topic("t");
         List<Client> fleet =
-                IntStream.range(0, 2 * SessionListing.ROUND_SESSIONS)
+                IntStream.range(0, 2 * SessionListing.MAX_ROUND_SESSIONS)
                         .mapToObj(i -> persistent("device" + i, 10))
                         .toList();
         List<Boolean> listingAtAnswer = new ArrayList<>();
@@ -116,7 +116,7 @@ class LentSessionTest {
         world.run(50);
 
         assertThat(listingAtAnswer)
-                .hasSizeGreaterThan(SessionListing.ROUND_SESSIONS * 3 / 4)
+                .hasSizeGreaterThan(SessionListing.MAX_ROUND_SESSIONS * 3 / 4)
                 .containsOnly(true);
         node.loops.getFirst().hang(false);
         world.run(50);

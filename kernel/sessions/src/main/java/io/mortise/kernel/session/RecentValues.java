@@ -11,6 +11,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * one object. It has a fixed size, and a collision only costs that sharing. Thread-safe.
  */
 final class RecentValues<T> {
+    /** A value with a longer text should not be shared, because it outlives its sessions here. */
+    static final int MAX_TEXT_CHARS = 256;
+
     private static final int SLOTS = 1024;
 
     private final AtomicReferenceArray<@Nullable T> slots = new AtomicReferenceArray<>(SLOTS);

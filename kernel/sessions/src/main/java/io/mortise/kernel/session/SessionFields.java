@@ -39,7 +39,6 @@ final class SessionFields {
 
     static final PartitionKey NO_PARTITION = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
 
-    private static final int MAX_SHARED_FILTER_CHARS = 256;
     private static final RecentValues<TenantId> TENANTS = new RecentValues<>();
     private static final RecentValues<Principal> PRINCIPALS = new RecentValues<>();
     private static final RecentValues<PartitionKey> PARTITIONS = new RecentValues<>();
@@ -62,9 +61,8 @@ final class SessionFields {
                         principal.anonymous()));
     }
 
-    /** The size of a filter is limited, because the last ones outlive their sessions. */
     static Subscription shared(Subscription subscription) {
-        return subscription.filter().text().length() > MAX_SHARED_FILTER_CHARS
+        return subscription.filter().text().length() > RecentValues.MAX_TEXT_CHARS
                 ? subscription
                 : SUBSCRIPTIONS.share(subscription);
     }

@@ -27,13 +27,18 @@ import java.util.Set;
 
 /** The non-shared subscriptions of one connected session. Confined to the session's event loop. */
 final class SessionSubscriptions {
+    private static final RecentValues<Map<String, Integer>> SINGLE_LEVELS = new RecentValues<>();
+
     private final ClientSubscriber session;
     private final DeliveryLoop delivery;
     private final int fewPartitions;
     private final Map<String, SubscriberFilter> bounds = HashMap.newHashMap(1);
 
-    /** The number of filters for each literal first level. Reserved levels are not counted. */
-    private final Map<String, Integer> firstLevels = HashMap.newHashMap(1);
+    /**
+     * The number of filters for each literal first level. Reserved levels are not counted. The map
+     * is immutable and shared by sessions until it needs a second level.
+     */
+    private Map<String, Integer> firstLevels = Map.of();
 
     /** How many filters begin with a wildcard. */
     private int wildcards;
@@ -95,8 +100,17 @@ final class SessionSubscriptions {
         if (TopicSelection.isWildcard(first)) {
             wildcards += change;
         } else if (!AddressMapping.isReserved(first)) {
-            firstLevels.merge(first, change, (a, b) -> a + b == 0 ? null : a + b);
+            countLiteral(first, change);
         }
+    }
+
+    private void countLiteral(String first, int change) {
+        boolean wasShared = !(firstLevels instanceof HashMap);
+        Map<String, Integer> counts = wasShared ? new HashMap<>(firstLevels) : firstLevels;
+        counts.merge(first, change, (a, b) -> a + b == 0 ? null : a + b);
+        boolean shares =
+                wasShared && counts.size() <= 1 && first.length() <= RecentValues.MAX_TEXT_CHARS;
+        firstLevels = shares ? SINGLE_LEVELS.share(Map.copyOf(counts)) : counts;
     }
 
     boolean contains(AddressFilter filter) {

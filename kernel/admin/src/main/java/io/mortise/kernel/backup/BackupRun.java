@@ -62,6 +62,7 @@ public final class BackupRun {
     private final List<MetadataRecord.RemoteRootPut> roots = new ArrayList<>();
     private final Set<TopicId> kept = new HashSet<>();
     private final Set<String> leftOut = new TreeSet<>();
+    private final FrameBuffer buffer = new FrameBuffer();
     private int logs;
     private long batches;
     private long batchBytes;
@@ -237,7 +238,8 @@ public final class BackupRun {
         long end = cut.end();
         RemoteRoot root = cut.root();
         for (int i = 0; i < TRIES; i++) {
-            var partition = new RetryingPartition(cut.topic(), cut.partition(), source.scheduler());
+            var partition =
+                    new RetryingPartition(cut.topic(), cut.partition(), source.scheduler(), buffer);
             if (end < 0) {
                 root = cut.topic().remoteRoot(cut.partition());
                 end = partition.led().highWatermark();
@@ -362,10 +364,10 @@ public final class BackupRun {
         }
     }
 
-    private static void bytes(BackupWriter out, StorageFile file) throws IOException {
+    private void bytes(BackupWriter out, StorageFile file) throws IOException {
         var crc = new CRC32C();
         long position = 0;
-        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        ByteBuffer chunk = buffer.borrow(CHUNK_BYTES);
         while (file.read(chunk.clear(), position) > 0) {
             chunk.flip();
             crc.update(chunk.duplicate());

@@ -26,6 +26,7 @@ import java.util.zip.CRC32C;
 public final class BackupScan {
     private final StorageFile file;
     private final BackupVisitor visitor;
+    private final FrameBuffer buffer = new FrameBuffer();
     private final long size;
     private long position;
     private long number;
@@ -291,8 +292,9 @@ public final class BackupScan {
         return new BackupException(file.path() + ": at byte " + at + ": " + what);
     }
 
+    /** The result is valid until the next read. */
     private ByteBuffer read(long from, int length) throws IOException {
-        ByteBuffer target = ByteBuffer.allocate(length);
+        ByteBuffer target = buffer.borrow(length);
         while (target.hasRemaining()) {
             if (file.read(target, from + target.position()) < 0) {
                 throw fault(

@@ -29,19 +29,22 @@ final class RetryingPartition {
     private final BrokerTopic topic;
     private final int index;
     private final Scheduler scheduler;
+    private final FrameBuffer buffer;
     private int pauses;
 
     /**
      * The batches of one read.
      *
+     * @param bytes valid until the next read
      * @param nextOffset the offset at which to continue
      */
     record Read(ByteBuffer bytes, int batches, long nextOffset) {}
 
-    RetryingPartition(BrokerTopic topic, int index, Scheduler scheduler) {
+    RetryingPartition(BrokerTopic topic, int index, Scheduler scheduler, FrameBuffer buffer) {
         this.topic = topic;
         this.index = index;
         this.scheduler = scheduler;
+        this.buffer = buffer;
     }
 
     BrokerTopic topic() {
@@ -107,7 +110,7 @@ final class RetryingPartition {
     }
 
     private Read within(long offset, long end, FetchedBatches batches) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(batches.sizeInBytes());
+        ByteBuffer bytes = buffer.borrow(batches.sizeInBytes());
         for (FetchedBatches.Part part : batches.parts()) {
             load(part, bytes);
         }

@@ -5,6 +5,8 @@ package io.mortise.kernel.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.LogHost;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Random;
@@ -90,6 +93,18 @@ final class BackupRunTest {
         assertThat(found.files()).containsExactly("echo-1.jar", "echo-1.jar.sig");
         assertThat(found.about()).isEqualTo(source().about());
         assertThat(made.bytes()).isGreaterThan(JAR_BYTES);
+    }
+
+    @Test
+    void verificationAllocatesLessThanTheSizeOfTheBackup() throws Exception {
+        BackupRun.create(source(), target, "b", BackupRun.Scope.ALL);
+        BackupScan.verify(target, "b"); // Loads the classes.
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        BackupScan.verify(target, "b");
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(JAR_BYTES / 2);
     }
 
     @Test

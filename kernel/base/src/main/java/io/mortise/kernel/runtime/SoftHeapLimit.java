@@ -50,7 +50,6 @@ public final class SoftHeapLimit {
     /** Adjusts the limit for the rest of the process's life, if the launcher has asked for that. */
     public static void start() {
         if (Boolean.getBoolean("mortise.heap.adaptive")) {
-
             Thread.ofPlatform().daemon().name("mortise-heap-limit").start(OF_PROCESS::adjust);
         }
     }

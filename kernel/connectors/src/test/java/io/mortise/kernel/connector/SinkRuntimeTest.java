@@ -163,6 +163,7 @@ class SinkRuntimeTest {
         node.install(system);
         node.connector("c", List.of("t"), Map.of());
         awaitTexts("a", "b", "c", "d");
+        node.await("c", State.RUNNING); // A task may write before the status shows it.
         Await.until("all is known", () -> node.runtime.positions("c").get("t-0").equals("3"));
         assertThatThrownBy(() -> node.runtime.moveTo("c", Map.of("t-0", "1")))
                 .hasMessageContaining("connector c is not paused");

@@ -330,7 +330,8 @@ class ClusterAdministrationTest {
 
         cluster.command(passive, "plugin stop auth-builtin");
         try {
-            awaitStatus(401, passive, "/metrics", WATCHER);
+            awaitStatus(503, passive, "/metrics", WATCHER);
+            awaitText(passive, "/metrics", "no authenticator is started");
         } finally {
             cluster.command(passive, "plugin start auth-builtin");
         }

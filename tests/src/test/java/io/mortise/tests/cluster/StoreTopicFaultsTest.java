@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,7 @@ class StoreTopicFaultsTest {
             }
             assertThat(cluster.packedBytes("t")).isGreaterThan(10_000);
             assertThat(members.read("t")).hasSize(7);
+            open.close(Duration.ZERO); // A graceful close would abort, and allow the upload.
         }
         List<String> before = members.read("t");
         cluster.stopNodes();
@@ -179,6 +181,8 @@ class StoreTopicFaultsTest {
         }
         members.alone(0).restoreRemote();
         members.startAlone(0);
+        assertThat(members.read("t")).isEqualTo(before);
+        TieredBrokers.sync(members);
         assertThat(members.read("t")).isEqualTo(before);
     }
 }

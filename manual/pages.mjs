@@ -47,6 +47,8 @@ const files = [
   "README.md",
   "CHANGELOG.md",
   "bench/RESULTS.md",
+  "bench/FEATURES.md",
+  "bench/soak.svg",
   ...filesBelow(path.join(ROOT, "docs")).map((it) => path.relative(ROOT, it)),
   ...fs.readdirSync(path.join(ROOT, "plugins")).map((it) => `plugins/${it}/README.md`),
 ].filter((it) => !FOR_CONTRIBUTORS.test(it) && fs.existsSync(path.join(ROOT, it)));

@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Prints the figures of frames and packs for bench/RESULTS.md. Each node reaches MinIO through a
+ * Prints the figures of frames and packs for bench/FEATURES.md. Each node reaches MinIO through a
  * link of its own, with 100 ms added to each request.
  */
 @Tag("system")

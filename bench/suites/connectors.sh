@@ -40,7 +40,8 @@ pipeline() { # DATABASE
     bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server 127.0.0.1:$peer_port --create --topic theirs >&2
     start_worker "$1"
     pids+=("$kafka" "$worker")
-    for i in $(seq 0 "$runs"); do
+    for ((i = 0; i <= runs || i <= close_runs; i++)); do
+        ((i <= runs)) || is_close "${loads[$1]}" || break
         for side in $(sides_in_turn "$i"); do
             figures=$(carry "$side" $from $to)
             [ "$i" = 0 ] || sample "$side" "${loads[$1]}" "$figures"

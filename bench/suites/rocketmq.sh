@@ -17,8 +17,8 @@ load() { # SIDE NAME_SERVER_PORT BROKER_PORT PID: reads its turns, and writes th
 }
 
 rocketmq() { # [retries]
-    local loading with_retries=false durability=DISK promise="Both force every message to disk before they answer."
-    [ "${ROCKETMQ_FLUSH:-}" = SYNC_FLUSH ] || durability=OS runs=$close_runs promise="Mortise has the durability \`OS\`, so neither forces a send before it answers. Mortise still forces the half message of a transaction."
+    local loading runs=$close_runs with_retries=false durability=DISK promise="Both force every message to disk before they answer."
+    [ "${ROCKETMQ_FLUSH:-}" = SYNC_FLUSH ] || durability=OS promise="Mortise has the durability \`OS\`, so neither forces a send before it answers. Mortise still forces the half message of a transaction."
     [ "${1:-}" != retries ] || with_retries=true
     bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
     rm -f "$work"/*.turns

@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.process;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -51,6 +56,27 @@ final class FixtureFiles {
             Files.copy(zip, Path.of(keep));
         }
         return zip;
+    }
+
+    /** Copies those files of a data directory whose names are wanted. */
+    static void copy(Path from, Predicate<Path> wanted, Path to) throws IOException {
+        for (Path name : namesIn(from)) {
+            if (wanted.test(name)) {
+                Files.createDirectories(to.resolve(name).getParent());
+                Files.copy(from.resolve(name), to.resolve(name));
+            }
+        }
+    }
+
+    /** Returns true if a file contains an ASCII text, and false if it does not exist any more. */
+    static boolean contains(Path file, String text) {
+        try {
+            return Files.readString(file, ISO_8859_1).contains(text);
+        } catch (NoSuchFileException renamedMeanwhile) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static void zip(Path from, Path to) throws IOException {

@@ -5,8 +5,6 @@ package io.mortise.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.testing.TestTools;
@@ -304,26 +302,14 @@ class OlderClusterDataTest {
 
     private static void copy(ClusterProcesses cluster, int id, Predicate<Path> wanted, Path copies)
             throws IOException {
-        Path data = cluster.node(id).data();
-        for (Path name : FixtureFiles.namesIn(data)) {
-            if (wanted.test(name)) {
-                Path copy = copies.resolve("node-" + id, "data").resolve(name);
-                Files.createDirectories(copy.getParent());
-                Files.copy(data.resolve(name), copy);
-            }
-        }
+        FixtureFiles.copy(cluster.node(id).data(), wanted, copies.resolve("node-" + id, "data"));
     }
 
     private static boolean hasLastValue(BrokerProcess node, Predicate<Path> searched) {
         try {
-            for (Path name : FixtureFiles.namesIn(node.data())) {
-                if (searched.test(name)
-                        && Files.readString(node.data().resolve(name), ISO_8859_1)
-                                .contains(LAST_VALUE)) {
-                    return true;
-                }
-            }
-            return false;
+            return FixtureFiles.namesIn(node.data()).stream()
+                    .filter(searched)
+                    .anyMatch(name -> FixtureFiles.contains(node.data().resolve(name), LAST_VALUE));
         } catch (NoSuchFileException renamedMeanwhile) {
             return false;
         } catch (IOException e) {

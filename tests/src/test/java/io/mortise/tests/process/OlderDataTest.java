@@ -52,6 +52,7 @@ class OlderDataTest {
     private static final String BEFORE_0_5 = "0.4.0.zip";
     private static final Set<String> BEFORE_0_6 = Set.of("0.4.0.zip", "0.5.0.zip");
     private static final Set<String> BEFORE_0_7 = Set.of("0.4.0.zip", "0.5.0.zip", "0.6.0.zip");
+    private static final String BEFORE_0_8 = "0.7.0.zip";
 
     /**
      * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
@@ -230,11 +231,11 @@ class OlderDataTest {
                             new KeptOrderClock(broker)));
         }
         if (!BEFORE_0_7.contains(release)) {
-            features.addAll(
-                    List.of(
-                            new KeptTenant(broker),
-                            new KeptQuery(broker),
-                            new KeptTieredTopic(broker)));
+            features.addAll(List.of(new KeptTenant(broker), new KeptQuery(broker)));
+            if (!release.equals(BEFORE_0_8)) {
+                features.addAll(List.of(new KeptKeyedQuery(broker), new KeptSubscription(broker)));
+            }
+            features.add(new KeptTieredTopic(broker));
         }
         features.add(new KeptDelays(broker));
         return features;

@@ -7,7 +7,7 @@ openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses. A request with an unknown field is refused.
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
@@ -33,6 +33,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Maximum number of rows per page. If omitted, all rows are returned'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, rate, messagesIn, messagesOut, bytesIn, bytesOut, messages, bytes]}, description: 'Orders by a figure, highest first. A row whose figure changes may be skipped or repeated between pages'}
       responses:
         '200':
           description: OK
@@ -140,15 +141,36 @@ paths:
       responses:
         '200':
           description: Deleted
-          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: The queues and sessions that lost messages}}}}}
+          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}}}}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /topics/{name}/history:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getTopicHistory
+      tags: [topics]
+      summary: Get the recent rates of a topic
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /topics/{name}/flow:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getTopicFlow
+      tags: [topics]
+      summary: Get the writers and readers of a topic, with their rates
+      description: Needs `describe` on the topic. Clients need `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/TopicFlow'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /topics/{name}/consumers:
     parameters: [{$ref: '#/components/parameters/name'}]
     get:
       operationId: listTopicConsumers
       tags: [topics]
-      summary: List the groups, queues and MQTT subscribers that read a topic
+      summary: List the groups, queues, connectors and MQTT subscribers that read a topic
       description: Needs `describe` on the topic. Subscribers and sessions need `describe` on the cluster resource `broker`.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
@@ -468,6 +490,7 @@ paths:
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, rate, messagesIn, messagesOut, bytesIn, bytesOut]}, description: 'Orders by a figure, highest first. A row whose figure changes may be skipped or repeated between pages'}
         - {name: protocol, in: query, schema: {type: string}, description: 'Return only clients of this protocol, such as mqtt, kafka or amqp'}
       responses:
         '200':
@@ -523,6 +546,16 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /clients/{id}/history:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: getClientHistory
+      tags: [clients]
+      summary: Get the recent rates of a client
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /sessions:
     get:
       operationId: listSessions
@@ -813,6 +846,7 @@ paths:
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, rate, messagesIn, messagesOut, lag, growth]}, description: 'Orders by a figure, highest first. A row whose figure changes may be skipped or repeated between pages'}
         - {$ref: '#/components/parameters/groupProtocol'}
       responses:
         '200':
@@ -885,6 +919,16 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /groups/{name}/history:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getGroupHistory
+      tags: [groups]
+      summary: Get the recent rates of a group
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /groups/{name}/reset:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
@@ -940,6 +984,7 @@ paths:
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, rate, messagesIn, messagesOut, backlog, growth]}, description: 'Orders by a figure, highest first. A row whose figure changes may be skipped or repeated between pages'}
       responses:
         '200':
           description: OK
@@ -974,6 +1019,50 @@ paths:
                       details: {$ref: '#/components/schemas/Texts', description: Human-readable details}
         default: {$ref: '#/components/responses/Refused'}
 
+  /queues/{name}/consumers:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: listQueueConsumers
+      tags: [queues]
+      summary: List the consumers of an AMQP queue
+      description: Those that have been silent for longest come first. Needs `describe` on the queue and on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/limit'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [consumers, total]
+                properties:
+                  total: {type: integer}
+                  consumers:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, client, address, active, acknowledges, prefetch, unacknowledged, silentMillis]
+                      properties:
+                        name: {type: string, description: 'The consumer tag, or empty for a channel that holds messages from basic.get'}
+                        client: {type: string, description: The connection name; may be empty}
+                        address: {type: string}
+                        active: {type: boolean, description: False while it waits behind a single active consumer}
+                        acknowledges: {type: boolean}
+                        prefetch: {type: integer, description: 0 means no limit}
+                        unacknowledged: {type: integer}
+                        silentMillis: {type: integer, format: int64, description: How long it has held messages without settling any}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/history:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getQueueHistory
+      tags: [queues]
+      summary: Get the recent rates of a queue
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /queues/{name}/messages:
     parameters: [{$ref: '#/components/parameters/name'}]
     get:
@@ -1006,7 +1095,7 @@ paths:
                               description: For a dead letter, the last time that it was dead-lettered
                               required: [reason, queue, count, time]
                               properties:
-                                reason: {type: string, enum: [rejected, expired, maxlen, delivery_limit]}
+                                reason: {type: string, x-extensible-enum: [rejected, expired, maxlen, delivery_limit]}
                                 queue: {type: string}
                                 count: {type: integer, format: int64}
                                 time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
@@ -1080,6 +1169,37 @@ paths:
                 properties:
                   exchanges: {type: array, items: {$ref: '#/components/schemas/Exchange'}}
                   next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /exchanges/{name}/publish:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: publishToExchange
+      tags: [queues]
+      summary: Publish a persistent message to an AMQP exchange
+      description: Requires `value` or `valueBase64`. Needs `write` on the exchange, and the other rights of an AMQP publisher.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                routingKey: {type: string, default: ''}
+                headers: {$ref: '#/components/schemas/TypedValues'}
+                value: {type: string}
+                valueBase64: {type: string, contentEncoding: base64}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [routed]
+                properties: {routed: {type: boolean, description: False if the message was unroutable}}
         default: {$ref: '#/components/responses/Refused'}
 
   /bindings:
@@ -1247,7 +1367,12 @@ paths:
       tags: [connectors]
       summary: Validate settings without creating a connector
       description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - name: keepSecrets
+          in: query
+          schema: {type: boolean}
+          description: If true, the value `***` stands for that of the stored connector with this name, tenant and plugin, provided that the caller may `alter` it
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
       responses:
         '200':
@@ -1461,6 +1586,39 @@ paths:
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /formats/{name}/decode:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: decodeValues
+      tags: [connectors]
+      summary: Convert values of a format, such as avro or protobuf, to JSON
+      description: Needs `create` on the connector `*`. The results may have 8 MiB in all. Answers 503 if a schema registry is unavailable.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                settings: {$ref: '#/components/schemas/Settings', description: The settings of the format without a prefix. References to secrets are not resolved}
+                values: {type: array, maxItems: 200, items: {type: string, contentEncoding: base64}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results]
+                properties:
+                  results:
+                    type: array
+                    description: For each value, either its JSON or the reason why it cannot be decoded
+                    items: {type: object, properties: {json: {type: string}, error: {type: string}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /connector-plugins:
@@ -1706,10 +1864,11 @@ paths:
                         name: {type: string}
                         role:
                           type: [string, 'null']
-                          enum: [reader, operator, administrator, null]
+                          x-extensible-enum: [reader, operator, administrator, null]
                           description: Null if the user has no role, so that only its rules apply
                         signs: {type: boolean, description: 'True if the user has a signing secret, otherwise omitted'}
                         signsOnly: {type: boolean, description: 'True if the user has a signing secret but no password, otherwise omitted'}
+                        passwordless: {type: boolean, description: 'True if the user has no password, otherwise omitted'}
                         groups: {type: array, items: {type: string}, description: Omitted if the user is in no group}
                   authoritative: {type: boolean, description: True if each start replaces all users and rules with those of users.yaml}
                   open: {type: boolean, description: 'True if there are no users or rules yet, so all clients have full access'}
@@ -2006,13 +2165,14 @@ paths:
                           properties:
                             id: {type: integer}
                             address: {type: string}
-                            role: {type: string, enum: [active, passive, opening, copying, unreachable]}
+                            role: {type: string, x-extensible-enum: [active, passive, opening, copying, unreachable]}
                             version: {type: [string, 'null']}
                             commitIndex: {type: integer, format: int64}
                             inSync: {type: boolean}
                             maxFeatureLevel: {type: [integer, 'null']}
+                            resources: {type: [object, 'null'], additionalProperties: true, description: 'Its process and its disks, or null if it is unreachable'}
                             directoryId: {type: string, description: 'The identity of the data directory, or empty before the founding'}
-                            membership: {type: string, enum: [joining, voter, leaving]}
+                            membership: {type: string, x-extensible-enum: [joining, voter, leaving]}
                             keys: {type: array, items: {type: string}, description: 'The fingerprints of the cluster keys, the presented one first'}
                       featureLevel: {type: integer}
                       toleratedFailures: {type: integer}
@@ -2027,12 +2187,21 @@ paths:
                             ready: {type: [boolean, 'null']}
                             connections: {type: [integer, 'null'], description: The connections that the node serves itself}
                             relayedConnections: {type: [integer, 'null'], description: Its connections to the active node on behalf of clients}
+                            remote: {type: [string, 'null'], description: '`ready`, or why the node cannot use the object store'}
+                            appendedBytes:
+                              type: [object, 'null']
+                              description: What the node has appended since it connected, without forwarded requests. `members` has the stubs and the batches that are in no pack
+                              properties: {members: {type: integer, format: int64}, journal: {type: integer, format: int64}, store: {type: integer, format: int64}}
                             sessions: {type: [integer, 'null']}
                             endpoints:
                               type: array
                               items:
                                 type: object
                                 properties: {listener: {type: string}, host: {type: string}, port: {type: integer}}
+                      groups:
+                        type: array
+                        description: The journal groups. Their figures are null on a passive member, and while a group has no leader
+                        items: {$ref: '#/components/schemas/JournalGroup'}
                       warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -2054,6 +2223,40 @@ paths:
                 properties:
                   id: {type: integer}
                   removed: {type: boolean, description: False while the removal continues in the background}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /cluster/groups/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: getJournalGroup
+      tags: [broker]
+      summary: Describe a journal group as the active node sees it, also after its removal
+      description: Needs `describe` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JournalGroup'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: removeJournalGroup
+      tags: [broker]
+      summary: Begin to drain and remove a journal group
+      description: Needs `alter` on the cluster resource `broker`. The drain has ended when `GET` reports the state `removed`.
+      parameters:
+        - {name: force, in: query, schema: {type: boolean, default: false}, description: 'For a group without a leader: gives up the records that none of its running nodes has'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, removed]
+                properties:
+                  id: {type: integer}
+                  removed: {type: boolean, description: True if an earlier request has removed the group}
         default: {$ref: '#/components/responses/Refused'}
 
   /tenants:
@@ -2147,6 +2350,10 @@ paths:
                   groups: {type: integer, description: The number of consumer groups}
                   exchanges: {type: integer, description: 'The number of exchanges, excluding the predeclared ones'}
                   policies: {type: integer}
+                  restrictions:
+                    type: array
+                    items: {type: string}
+                    description: The kinds of permissions and limits that running protocol plugins store for the tenant, as text for people. Manifests cannot declare them
                   quotas:
                     type: object
                     required: [publish.bytes.per.second, consume.bytes.per.second, connections, partitions, stored.bytes]
@@ -2156,6 +2363,10 @@ paths:
                       connections: {$ref: '#/components/schemas/Quota'}
                       partitions: {$ref: '#/components/schemas/Quota'}
                       stored.bytes: {$ref: '#/components/schemas/Quota'}
+                      sessions: {$ref: '#/components/schemas/Quota'}
+                      retained.messages: {$ref: '#/components/schemas/Quota'}
+                      retained.bytes: {$ref: '#/components/schemas/Quota'}
+                      delayed.bytes: {$ref: '#/components/schemas/Quota'}
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: changeTenant
@@ -2357,6 +2568,53 @@ paths:
                     items: {type: object, required: [directory, why], properties: {directory: {type: string}, why: {type: string}}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /profile:
+    post:
+      operationId: recordProfile
+      tags: [broker]
+      summary: Take a flight recording of this node and respond when it ends
+      description: Needs `alter` on the cluster resource `broker`. It is never relayed, and only a single or active node accepts a login session.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                seconds: {type: integer, minimum: 1, maximum: 300, default: 30}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, durationMillis, cpu, nativeCalls, allocation, recording]
+                properties:
+                  node:
+                    type: object
+                    required: [id, role]
+                    properties:
+                      id: {type: integer}
+                      role: {type: string, description: '`single`, `broker`, `journal`, or the role of a member'}
+                  durationMillis: {type: integer, format: int64}
+                  cpu: {$ref: '#/components/schemas/ProfileView'}
+                  nativeCalls: {$ref: '#/components/schemas/ProfileView'}
+                  allocation: {$ref: '#/components/schemas/ProfileView'}
+                  recording: {type: string, description: The JFR file in base64}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: stopProfile
+      tags: [broker]
+      summary: End this node's recording early
+      description: Needs `alter` on the cluster resource `broker`. The request that started the recording gets the result.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json: {schema: {type: object, required: [stopped], properties: {stopped: {type: boolean}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /backups:
     post:
       operationId: createBackup
@@ -2370,7 +2628,9 @@ paths:
             schema:
               type: object
               required: [file]
-              properties: {file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}}
+              properties:
+                file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}
+                localOnly: {type: boolean, description: Omits the records that are in the object store}
               additionalProperties: false
       responses:
         '200':
@@ -2394,6 +2654,7 @@ paths:
       operationId: getRemote
       tags: [broker]
       summary: Get the state of the object store
+      parameters: [{name: optional, in: query, schema: {type: boolean}, description: Answer instead of refusing if the broker has no object store}]
       description: Needs `describe` on the cluster resource `broker`. Refused if the broker has no object store.
       responses:
         '200':
@@ -2405,12 +2666,15 @@ paths:
                 required: [store, state, reason, warnings, remoteBytes, uploadLagBytes, lastBackupTimestamp]
                 properties:
                   store: {type: [string, 'null']}
-                  state: {type: string, enum: [ready, unavailable, fenced]}
+                  state: {type: string, x-extensible-enum: [ready, unavailable, fenced]}
+                  configured: {type: boolean, description: Present and false if the broker has no object store}
                   reason: {type: [string, 'null']}
                   warnings: {type: array, items: {type: string}}
                   remoteBytes: {type: integer, format: int64}
                   uploadLagBytes: {type: integer, format: int64}
+                  packedBytes: {type: integer, format: int64, description: The size of the records that are read from packs}
                   lastBackupTimestamp: {type: [integer, 'null'], format: int64}
+                  graceEndTimestamp: {type: [integer, 'null'], format: int64, description: The time until which objects from before the last start or take-over are kept}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/sync:
@@ -2421,6 +2685,7 @@ paths:
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
       parameters:
         - {name: takeOver, in: query, description: Ends this broker's fencing and fences the other one, schema: {type: boolean}}
+        - {name: skipLost, in: query, description: Gives up the records of missing or damaged packs, schema: {type: boolean}}
       responses:
         '200':
           description: OK
@@ -2431,6 +2696,9 @@ paths:
                 required: [deletedObjects]
                 properties:
                   deletedObjects: {type: integer, format: int64}
+                  lostRecords: {type: integer, format: int64, description: The number of records that `skipLost` has given up}
+                  lost: {type: array, items: {type: string}, description: The first 1000 ranges of their offsets}
+                  warning: {type: string, description: Present while the alarm `remote-ahead` keeps older objects}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/check:
@@ -2451,6 +2719,56 @@ paths:
                   objects: {type: integer, format: int64}
                   orphans: {type: integer, format: int64}
                   problems: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /remote/rebuild:
+    post:
+      operationId: rebuildRemote
+      tags: [broker]
+      summary: Plan or apply a rebuild of lost indexes from the data objects
+      description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topic: {type: string, description: 'If omitted, the topics of all tenants'}
+                apply: {type: boolean, description: 'If omitted, nothing is changed'}
+                takeOver: {type: boolean, description: Ends this broker's fencing and fences the other one}
+                force: {type: boolean, description: Also applies plans that are not complete}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [applied, fenced, partitions]
+                properties:
+                  applied: {type: boolean}
+                  fenced: {type: boolean, description: Whether the broker was fenced before the request}
+                  partitions:
+                    type: array
+                    items:
+                      type: object
+                      required: [tenant, topic, partition, fault, previousBytes, bytes, complete, missingOffsets, gaps]
+                      properties:
+                        tenant: {type: string}
+                        topic: {type: string}
+                        partition: {type: integer}
+                        fault: {type: string}
+                        previousBytes: {type: integer, format: int64}
+                        bytes: {type: integer, format: int64}
+                        complete: {type: boolean, description: True if no record is lost and no deleted one returns}
+                        missingOffsets: {type: integer, format: int64}
+                        gaps:
+                          type: array
+                          description: The first 20 ranges of missing offsets. `to` is exclusive
+                          items: {type: object, required: [from, to], properties: {from: {type: integer, format: int64}, to: {type: integer, format: int64}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /openapi.json:
@@ -2506,6 +2824,37 @@ components:
     ConnectorTest: {description: The test result, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
+    ProfileView:
+      type: object
+      description: Values are numbers of samples, or estimated bytes for `allocation`
+      required: [root, hottest]
+      properties:
+        root: {$ref: '#/components/schemas/ProfileFrame'}
+        hottest:
+          type: array
+          description: The 20 methods with the highest values, without their callees
+          items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: integer, format: int64}}}
+    ProfileFrame:
+      type: object
+      required: [name, value, children]
+      properties:
+        name: {type: string}
+        value: {type: integer, format: int64, description: Includes all callees}
+        children: {type: array, description: The callees with at least 0.1 % of the total, items: {$ref: '#/components/schemas/ProfileFrame'}}
+    JournalGroup:
+      type: object
+      properties:
+        id: {type: integer}
+        state: {type: [string, 'null'], x-extensible-enum: [ready, full, unavailable, draining, removed]}
+        leader: {type: [integer, 'null']}
+        bytes: {type: [integer, 'null'], format: int64, description: 'The size of its packs, of which each node has a copy'}
+        writtenBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that its leader has taken since its election}
+        reason: {type: [string, 'null'], description: 'Why it is not ready, or why its drain does not proceed'}
+        members:
+          type: array
+          items:
+            type: object
+            properties: {id: {type: integer}, address: {type: string}, inSync: {type: [boolean, 'null']}}
     UsersFileWarning: {type: string, description: Present if users.yaml will undo the change at the next start}
     Refusal:
       type: object
@@ -2531,7 +2880,7 @@ components:
       type: object
       required: [type, name, reason, by, created, expires]
       properties:
-        type: {type: string, enum: [client, user, address]}
+        type: {type: string, x-extensible-enum: [client, user, address]}
         name: {type: string}
         reason: {type: string}
         by: {type: [string, 'null'], description: 'The user who added the ban, or null if the client was flapping'}
@@ -2573,13 +2922,14 @@ components:
       properties:
         user: {type: string}
         tenant: {type: string}
-        role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
+        role: {type: [string, 'null'], x-extensible-enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
         owner: {type: boolean, description: 'True if the caller is the owner of the data directory, who has full access'}
         expires: {type: [integer, 'null'], format: int64, description: 'The time at which the session expires if it is not used, in milliseconds since the Unix epoch'}
     Topic:
       type: object
       required: [name, id, partitions, durability, internal, autoCreated, messages, bytes, lastTimestamp]
       properties:
+        rates: {$ref: '#/components/schemas/Rates'}
         name: {type: string}
         id: {type: string}
         partitions: {type: integer}
@@ -2597,13 +2947,14 @@ components:
           required: [partitionDetails, names, hiddenByTransactions]
           properties:
             configsInForce: {$ref: '#/components/schemas/Texts'}
+            warning: {type: string, description: Present if the local retention exceeds the total one}
             configsReadable: {$ref: '#/components/schemas/Texts', description: 'The effective durations and sizes in human-readable form, such as `7 d`, `about 1 MiB` or `unlimited`'}
             hiddenByTransactions: {type: integer, format: int64, description: The number of offsets that readers of committed records cannot see yet}
             partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}
             names:
               type: object
               additionalProperties: {$ref: '#/components/schemas/Texts'}
-              description: 'The names by which clients of each running protocol address the topic. mqtt: publish, filter; kafka: topic; amqp: exchange, routingKey, bindingKey'
+              description: 'The names by which clients of each running protocol address the topic. mqtt: publish, filter; kafka: topic; nats: subject, wildcard; amqp: exchange, routingKey, bindingKey'
     Partition:
       type: object
       description: Offsets, size and generations are present only while the partition is available
@@ -2622,6 +2973,7 @@ components:
         localStartOffset: {type: integer, format: int64, description: Earlier records are read from the object store}
         remoteEndOffset: {type: integer, format: int64, description: The offset after the last uploaded record}
         localBytes: {type: integer, format: int64, description: The size on this node's disk}
+        packedBytes: {type: integer, format: int64, description: The size of the records that are read from packs}
         remoteBytes: {type: integer, format: int64, description: The size in the object store}
         uploadLagBytes: {type: integer, format: int64, description: The estimated size of the records that are not uploaded yet}
         generations:
@@ -2680,6 +3032,7 @@ components:
       type: object
       required: [id, name, protocol, listener, address, user, tls, since]
       properties:
+        rates: {$ref: '#/components/schemas/Rates'}
         id: {type: string, description: The connection id}
         name: {type: string, description: Client id or connection name; may be empty}
         protocol: {type: string}
@@ -2718,6 +3071,7 @@ components:
       type: object
       required: [name, protocol, state, lag]
       properties:
+        rates: {$ref: '#/components/schemas/Rates'}
         name: {type: string}
         protocol: {type: string, description: kafka or rocketmq}
         state: {type: string, description: 'The protocol''s name for the state, such as Stable or Empty (Kafka), Online or Offline (RocketMQ)'}
@@ -2726,6 +3080,7 @@ components:
       type: object
       required: [name, durable, sharedSubscription, streamTopic, ready, unacknowledged, delayed, dead, consumers, oldest]
       properties:
+        rates: {$ref: '#/components/schemas/Rates'}
         name: {type: string}
         durable: {type: boolean}
         sharedSubscription: {type: boolean, description: 'True for an MQTT shared subscription, whose name is its filter'}
@@ -2739,11 +3094,69 @@ components:
           type: integer
           format: int64
           description: The publish time of the first ready message in milliseconds since the Unix epoch, or -1 if there is none
+    Rates:
+      description: Per second, over the last interval of about 5 s. Queues and groups count no bytes.
+      type: object
+      required: [messagesIn, bytesIn, messagesOut, bytesOut]
+      properties: {messagesIn: {type: number}, bytesIn: {type: number}, messagesOut: {type: number}, bytesOut: {type: number}}
+    History:
+      description: Up to 180 samples, oldest first. If the resource is not among the 100 busiest, its history begins with the first request.
+      type: object
+      required: [samples]
+      properties:
+        samples:
+          type: array
+          items:
+            type: object
+            required: [time, rates, size]
+            properties:
+              time: {type: integer, format: int64}
+              rates: {$ref: '#/components/schemas/Rates'}
+              size: {type: integer, format: int64, description: 'The stored bytes of a topic, the backlog of a queue, the lag of a group, or 0'}
+    TopicFlow:
+      type: object
+      required: [rates, protocols, clients, writingConnectors, readers, readerCount]
+      properties:
+        rates: {$ref: '#/components/schemas/Rates'}
+        protocols:
+          type: array
+          items:
+            type: object
+            required: [protocol, rates]
+            properties: {protocol: {type: string}, rates: {$ref: '#/components/schemas/Rates'}}
+        clients:
+          description: The busiest publishers and receivers, with their rates in this topic
+          type: array
+          items:
+            type: object
+            required: [protocol, name, address, rates]
+            properties: {protocol: {type: string}, name: {type: string}, address: {type: string}, rates: {$ref: '#/components/schemas/Rates'}}
+        writingConnectors:
+          description: The 100 busiest sources and processors that write to the topic and that the caller may describe
+          type: array
+          items:
+            type: object
+            required: [name, rate]
+            properties: {name: {type: string}, rate: {type: number, description: Messages per second}}
+        readers:
+          description: The 100 groups, queues and connectors with the largest backlogs
+          type: array
+          items:
+            type: object
+            required: [kind, name, protocol, consumers, backlog, rate]
+            properties:
+              kind: {type: string, x-extensible-enum: [group, queue, connector]}
+              name: {type: string}
+              protocol: {type: [string, 'null']}
+              consumers: {type: integer}
+              backlog: {type: [integer, 'null'], format: int64}
+              rate: {type: number, description: 'Finished messages per second; for a queue, those of all its topics'}
+        readerCount: {type: integer}
     TopicConsumer:
       type: object
       required: [kind, name, protocol, id, consumers, backlog]
       properties:
-        kind: {type: string, enum: [group, queue, subscriber]}
+        kind: {type: string, x-extensible-enum: [group, queue, subscriber, connector]}
         name: {type: string}
         protocol: {type: [string, 'null']}
         id: {type: [string, 'null'], description: The connection id of a subscriber}
@@ -2865,7 +3278,7 @@ components:
       properties:
         quotas:
           type: object
-          description: 'The quotas to change: `publish.bytes.per.second`, `consume.bytes.per.second`, `connections`, `partitions` and `stored.bytes`. Sizes can have a unit, as in `10MB`. Null removes a quota, and the others stay as they are'
+          description: 'The quotas to change: `publish.bytes.per.second`, `consume.bytes.per.second`, `connections`, `partitions`, `stored.bytes`, `sessions`, `retained.messages`, `retained.bytes` and `delayed.bytes`. Sizes can have a unit, as in `10MB`. Null removes a quota, and the others stay as they are'
           additionalProperties: {type: [integer, string, 'null']}
       additionalProperties: false
     Quota:
@@ -2895,18 +3308,18 @@ components:
         effect: {type: string, enum: [ALLOW, DENY]}
         principal: {type: string}
         host: {type: string}
-        resource: {type: string, enum: [TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, CONNECTOR, PLUGIN, USER, CLUSTER]}
-        patternType: {type: string, enum: [LITERAL, PREFIX, FILTER, REGEX]}
+        resource: {type: string, x-extensible-enum: [TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, CONNECTOR, PLUGIN, USER, CLUSTER]}
+        patternType: {type: string, x-extensible-enum: [LITERAL, PREFIX, FILTER, REGEX]}
         pattern: {type: string}
         operation:
           type: string
-          enum: [READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CONFIGURE, ALL]
-        role: {type: string, enum: [reader, operator, administrator], description: 'In the list of rules, the highest role of the user that includes this rule; otherwise omitted'}
+          x-extensible-enum: [READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CONFIGURE, ALL]
+        role: {type: string, x-extensible-enum: [reader, operator, administrator], description: 'In the list of rules, the highest role of the user that includes this rule; otherwise omitted'}
     ConnectorState:
       type: object
       required: [state, attempts, lastError, written, rejected, lastRejected, lag]
       properties:
-        state: {type: string, enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
+        state: {type: string, x-extensible-enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
         attempts: {type: integer, description: The number of starts since the last success}
         lastError: {type: string, description: "The last error, or a warning while the connector runs. Empty if there is none"}
         written: {type: integer, format: int64}
@@ -2995,7 +3408,7 @@ components:
       properties:
         plugin: {type: string}
         type: {type: string}
-        direction: {type: string, enum: [sink, source]}
+        direction: {type: string, x-extensible-enum: [sink, source]}
         description: {type: string}
         guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}
     Plugin:
@@ -3003,9 +3416,9 @@ components:
       required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note, pinned, availableVersion, replacedVersion]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [storage, remote, auth, tracing, connector, protocol, admin]}
+        kind: {type: string, x-extensible-enum: [storage, remote, auth, tracing, connector, protocol, admin]}
         version: {type: string}
-        state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
+        state: {type: string, x-extensible-enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
         licence: {type: string}
         capabilities: {type: array, items: {type: string}}
         bundle: {type: string}
@@ -3016,6 +3429,14 @@ components:
         pinned: {type: boolean, description: True if the plugin was installed from a file and keeps its version when the broker is upgraded}
         availableVersion: {type: [string, 'null'], description: The version that is shipped with the broker if that is newer}
         replacedVersion: {type: [string, 'null'], description: The installed version in whose place the shipped one runs}
+        connections:
+          description: Only in the answer to an upgrade of a protocol that can keep its connections. Those of broker nodes are not counted.
+          type: object
+          required: [kept, closed, reason]
+          properties:
+            kept: {type: integer}
+            closed: {type: integer}
+            reason: {type: [string, 'null'], description: The reason why connections were closed}
         nodes:
           description: Only in a cluster. A passive node reports protocols and connectors as `INSTALLED`.
           type: array
@@ -3025,13 +3446,13 @@ components:
             properties:
               id: {type: integer}
               version: {type: [string, 'null']}
-              state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED, ABSENT, UNKNOWN]}
+              state: {type: string, x-extensible-enum: [INSTALLED, ACTIVE, STOPPED, FAILED, ABSENT, UNKNOWN]}
               reason: {type: [string, 'null']}
     PluginPlan:
       type: object
       required: [action, id, kind, version, installedVersion, licence, capabilities, newCapabilities, listeners, upgrade, usedBy]
       properties:
-        action: {type: string, enum: [install, upgrade, downgrade, same]}
+        action: {type: string, x-extensible-enum: [install, upgrade, downgrade, same]}
         id: {type: string}
         kind: {type: string}
         version: {type: string}

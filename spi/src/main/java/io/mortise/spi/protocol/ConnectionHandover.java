@@ -22,6 +22,9 @@ import java.util.Map;
  * pipeline. The old version {@linkplain Protocol#drain drains} the connections that it has not
  * exported within 10 s.
  *
+ * <p>If one of these methods throws, the upgrade fails. The kernel then returns the connections to
+ * the old version by the same calls, so a version may also have to adopt its own exports.
+ *
  * <p>The plugin must provide only this protocol, and must not be {@code exclusive}. It must leave
  * no thread-local value, scheduled task, channel attribute or channel listener behind, because
  * these would keep its classes in memory. Both versions see the same attachments of stored
@@ -59,7 +62,7 @@ public interface ConnectionHandover {
     /**
      * Adds the plugin's handlers to an exported connection, calls {@link Session#rebind}, and
      * resumes reading. Called on the connection's event loop. If it throws, the kernel closes the
-     * channel, the session and the quota.
+     * channel, the quota and the session, whose will is not published.
      */
     void adopt(Connection connection, Exported exported);
 

@@ -54,28 +54,22 @@ record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration
     public HandoverResult handOver(ActivePlugin successor) {
         if (!(successor instanceof ActiveProtocol next
                 && next.protocol instanceof ConnectionHandover adopter)) {
-            return result(0, 0, "the new version cannot take over connections");
-        }
-        var exporter = (ConnectionHandover) protocol;
-        String objection = adopter.checkHandover(Map.copyOf(exporter.handoverTerms()));
-        if (objection != null) {
-            return result(0, 0, objection);
+            return result(0, "the new version cannot take over connections");
         }
         var handover =
                 new Handover(
-                        new Handover.Run(listeners, exporter),
+                        new Handover.Run(listeners, (ConnectionHandover) protocol),
                         new Handover.Run(next.listeners, adopter));
-        boolean succeeded = handover.run();
+        String objection = handover.run();
         return result(
                 handover.kept(),
-                handover.failed(),
-                succeeded
+                objection == null
                         ? "they stayed busy for 10 s, or their listener was removed"
-                        : "the plugin has failed; see the log");
+                        : objection);
     }
 
-    private HandoverResult result(int kept, int failed, String reason) {
-        int closed = failed + listeners.connections();
+    private HandoverResult result(int kept, String reason) {
+        int closed = listeners.connections();
         return new HandoverResult(kept, closed, closed == 0 ? null : reason);
     }
 

@@ -49,10 +49,12 @@ final class Claim {
     private final List<Registration> shown = new ArrayList<>();
 
     /**
-     * Null once the claim has a successor, because the kernel's handlers may still reference it.
+     * Null once the claim is released with a successor, because the kernel's handlers may still
+     * reference it.
      */
     private volatile @Nullable Request request;
 
+    /** The claim of another run on the same loops that gets this claim's new connections. */
     private volatile @Nullable Claim successor;
 
     /** A plugin's request to listen, which yields a claim on each listener of that protocol. */
@@ -110,10 +112,17 @@ final class Claim {
         }
     }
 
-    /** Directs the connections that have not reached the plugin yet to its next version. */
+    /** Directs the connections that have not reached the plugin yet to another run's claim. */
     void supersede(Claim next) {
+        next.successor = null;
         successor = next;
-        request = null;
+    }
+
+    /** Ends the effect of {@link #supersede}, if it has named this other claim. */
+    void reclaimFrom(Claim other) {
+        if (other.equals(successor)) {
+            successor = null;
+        }
     }
 
     /** Returns the claim that has superseded this one, or null. */
@@ -176,6 +185,9 @@ final class Claim {
     /** Removes the claim's gauges when it stops accepting connections. */
     void release() {
         shown.forEach(Registration::close);
+        if (successor != null) {
+            request = null;
+        }
     }
 
     /** Takes over an accepted channel that has no event loop yet. Called on the accepting loop. */
@@ -247,11 +259,15 @@ final class Claim {
     /** Calls the plugin to add its handlers to the channel. */
     void open(Arrival arrival) {
         Request own = request;
-        if (own == null) {
-            requireNonNull(successor).open(arrival);
+        Claim next = successor;
+        Channel channel = arrival.channel();
+        if (own == null || next != null) {
+            if (own != null) {
+                own.plugin().disown(channel);
+            }
+            requireNonNull(next).open(arrival);
             return;
         }
-        Channel channel = arrival.channel();
         if (own.plugin().isClosed()
                 || !(PeerAddress.of(channel) instanceof InetSocketAddress remote)) {
             channel.close();

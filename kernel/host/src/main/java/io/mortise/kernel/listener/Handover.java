@@ -2,189 +2,138 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
-import static java.util.Objects.requireNonNull;
-
-import io.mortise.spi.broker.Session;
+import io.mortise.kernel.listener.ConnectionMove.Mode;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.protocol.ConnectionHandover;
-import io.mortise.spi.protocol.ConnectionHandover.Exported;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Moves the connections of one run of a plugin to the next run, which has inherited its event
  * loops. A channel stays on its loop, so its session and the kernel's handlers are not disturbed.
- * Connections are visited in small batches, so that the loops keep serving the others.
+ *
+ * <p>The next run gets no connection, not even a new one, until it has prepared every loop. The old
+ * run keeps its listeners throughout. At the first failure the handover therefore stops, and runs in
+ * reverse for the connections that the next run already has.
  */
 public final class Handover {
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
-
-    private static final int BATCH_SIZE = 32;
-    private static final long MAX_RETRY_MILLIS = 50;
-
-    /** The time within which a connection must be exported after the first attempt. */
-    private static final long EXPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /**
-     * The handover is abandoned if no connection is finished for this long, as on a blocked loop.
-     */
-    private static final long STALL_SECONDS = 30;
 
     /** One run of the plugin. */
     public record Run(PluginListeners listeners, ConnectionHandover protocol) {}
 
     private final Run old;
     private final Run next;
-    private final AtomicInteger kept = new AtomicInteger();
-    private final AtomicInteger failed = new AtomicInteger();
-    private final Semaphore finished = new Semaphore(0);
-    private volatile boolean ended;
+    private final PluginLoops loops;
+    private final ConnectionMove forward;
 
     public Handover(Run old, Run next) {
         this.old = old;
         this.next = next;
+        this.loops = next.listeners.loops();
+        this.forward = new ConnectionMove(old, next, Mode.UNTIL_FAILURE);
     }
 
     /**
      * Moves the connections. Those that cannot be moved stay with the old run. Blocks.
      *
-     * @return false if one of the runs has thrown, or a loop did not respond
+     * @return why the next run declines all connections, or null
+     * @throws RefusedException if one of the runs has thrown, or a loop did not respond. The old
+     *     run then serves again, and the next one must be stopped
      */
-    public boolean run() {
-        PluginLoops loops = next.listeners.loops();
-        old.listeners.listeners().supersedeClaims(old.listeners, next.listeners);
-        old.listeners.stopListening();
+    public @Nullable String run() {
         loops.useNewestLoader();
-        // After a task on each loop, no connection is on its way to the old run.
-        if (!loops.runOnEach(next.protocol::prepareAdoption)) {
-            return false;
+        String failure = loops.runOnEach(next.protocol::prepareAdoption);
+        if (failure != null) {
+            throw revert("it cannot prepare for connections: " + failure);
         }
-        Map<EventLoop, List<AcceptedConnection>> byLoop = connectionsToExport();
-        byLoop.forEach(
-                (loop, connections) -> loop.execute(() -> visit(loop, connections.iterator())));
-        int remaining = byLoop.values().stream().mapToInt(List::size).sum();
         try {
-            while (remaining > 0 && finished.tryAcquire(STALL_SECONDS, TimeUnit.SECONDS)) {
-                remaining--;
+            String objection = objection(old, next);
+            if (objection != null) {
+                return objection;
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        } catch (RuntimeException | LinkageError bug) {
+            LOG.error("Plugin '{}' failed to check the terms of a handover", id(), bug);
+            throw revert("the terms of the handover cannot be checked: " + bug);
         }
-        ended = true;
-        return remaining == 0 && failed.get() == 0;
+        old.listeners.listeners().supersedeClaims(old.listeners, next.listeners);
+        forward.run(connectionsToExport(old, next));
+        failure = forward.failure();
+        if (failure != null) {
+            throw revert(failure);
+        }
+        return null;
     }
 
     /** Returns the number of connections that the new run has adopted. */
     public int kept() {
-        return kept.get();
+        return forward.moved();
     }
 
-    /** Returns the number of connections that were closed because one of the runs threw. */
-    public int failed() {
-        return failed.get();
+    private String id() {
+        return old.listeners.id();
+    }
+
+    private static @Nullable String objection(Run source, Run target) {
+        return target.protocol.checkHandover(Map.copyOf(source.protocol.handoverTerms()));
+    }
+
+    /** Returns all connections to the old run, and builds the refusal of the upgrade. */
+    private RefusedException revert(String failure) {
+        old.listeners.listeners().supersedeClaims(next.listeners, old.listeners);
+        next.listeners.stopListening();
+        boolean prepared = loops.runOnEach(old.protocol::prepareAdoption) == null;
+        var back = new ConnectionMove(next, old, prepared && canReturn() ? Mode.ALL : Mode.CLOSE);
+        back.run(connectionsToExport(next, old));
+        // Only an adoption resumes a connection that has paused reading for its export.
+        var resumed = new ConnectionMove(old, old, prepared ? Mode.ALL : Mode.CLOSE);
+        resumed.run(forward.paused());
+        resumed.paused().forEach(it -> it.channel().close());
+        int closed =
+                forward.closed()
+                        + back.closed()
+                        + back.paused().size()
+                        + resumed.closed()
+                        + resumed.paused().size();
+        return new RefusedException(
+                Reason.INTERNAL_ERROR,
+                closed == 0 ? failure : failure + "; connections closed: " + closed);
+    }
+
+    private boolean canReturn() {
+        try {
+            return objection(next, old) == null;
+        } catch (RuntimeException | LinkageError bug) {
+            LOG.debug("Plugin '{}' failed to check the terms for returning connections", id(), bug);
+            return false;
+        }
     }
 
     /**
-     * Also transfers the channels that the old run has never seen, such as those in a handshake.
+     * Returns the source's connections whose claims are superseded. Transfers the channels that the
+     * source has never seen, such as those in a handshake.
      */
-    private Map<EventLoop, List<AcceptedConnection>> connectionsToExport() {
-        Map<EventLoop, List<AcceptedConnection>> byLoop = new HashMap<>();
-        old.listeners.eachChannel(
+    private List<AcceptedConnection> connectionsToExport(Run source, Run target) {
+        // After a task on each loop, no connection is on its way to the source.
+        var _ = loops.runOnEach(_ -> {});
+        List<AcceptedConnection> connections = new ArrayList<>();
+        source.listeners.eachChannel(
                 channel -> {
                     AcceptedConnection connection = AcceptedConnection.of(channel);
                     if (connection != null && connection.claim().successor() != null) {
-                        byLoop.computeIfAbsent(channel.eventLoop(), _ -> new ArrayList<>())
-                                .add(connection);
+                        connections.add(connection);
                     } else if (connection == null
-                            || connection.claim().plugin().equals(next.listeners)) {
-                        transfer(channel);
+                            || connection.claim().plugin().equals(target.listeners)) {
+                        source.listeners.transfer(channel, target.listeners);
                     }
                 });
-        return byLoop;
-    }
-
-    private void transfer(Channel channel) {
-        next.listeners.track(channel);
-        old.listeners.disown(channel);
-    }
-
-    private void visit(EventLoop loop, Iterator<AcceptedConnection> connections) {
-        for (int i = 0; i < BATCH_SIZE && connections.hasNext(); i++) {
-            attempt(connections.next(), loop.ticker().nanoTime() + EXPORT_NANOS, 1);
-        }
-        if (connections.hasNext()) {
-            // A task without a delay would run before the loop reads its sockets.
-            loop.schedule(() -> visit(loop, connections), 1, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void attempt(AcceptedConnection connection, long deadlineNanos, long retryMillis) {
-        EventLoop loop = connection.channel().eventLoop();
-        if (ended
-                || !connection.channel().isActive()
-                || move(connection)
-                || loop.ticker().nanoTime() - deadlineNanos >= 0) {
-            finished.release();
-        } else {
-            long nextRetryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
-            loop.schedule(
-                    () -> attempt(connection, deadlineNanos, nextRetryMillis),
-                    retryMillis,
-                    TimeUnit.MILLISECONDS);
-        }
-    }
-
-    /** Returns false if the old run is not ready to export the connection. */
-    private boolean move(AcceptedConnection connection) {
-        Exported exported = null;
-        try {
-            exported = old.protocol.export(connection);
-            if (exported == null) {
-                return false;
-            }
-            connection.adoptedBy(requireNonNull(connection.claim().successor()));
-            transfer(connection.channel());
-            next.protocol.adopt(connection, exported);
-            kept.incrementAndGet();
-        } catch (RuntimeException | LinkageError bug) {
-            fail(connection.channel(), exported, bug);
-        } finally {
-            if (exported != null) {
-                exported.input().release();
-            }
-        }
-        return true;
-    }
-
-    private void fail(Channel channel, @Nullable Exported exported, Throwable cause) {
-        if (failed.getAndIncrement() == 0) {
-            LOG.error(
-                    "Plugin '{}' failed to hand a connection over to its next version; such"
-                            + " connections are closed",
-                    next.listeners.id(),
-                    cause);
-        }
-        ConnectionCloseLog.log(channel, "its plugin failed during an upgrade");
-        transfer(channel);
-        channel.close();
-        if (exported != null) {
-            exported.quota().close();
-            Session session = exported.session();
-            if (session != null) {
-                session.close(Session.End.ABNORMAL);
-            }
-        }
+        return connections;
     }
 }

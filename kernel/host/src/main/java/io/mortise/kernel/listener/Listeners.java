@@ -256,14 +256,16 @@ public final class Listeners implements AutoCloseable {
                 .awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 
-    /** Links each claim of a run to its successor's claim on the same listener and port. */
-    synchronized void supersedeClaims(PluginListeners old, PluginListeners next) {
+    /** Links each claim of a run to another run's claim on the same listener and port. */
+    synchronized void supersedeClaims(PluginListeners source, PluginListeners target) {
         for (Claim claim : claims) {
-            Claim newest = requireNonNull(newestClaim(claim.name()));
-            if (claim.plugin().equals(old)
-                    && newest.plugin().equals(next)
-                    && Objects.equals(claim.port(), newest.port())) {
-                claim.supersede(newest);
+            for (Claim other : claims) {
+                if (claim.plugin().equals(source)
+                        && other.plugin().equals(target)
+                        && claim.name().equals(other.name())
+                        && Objects.equals(claim.port(), other.port())) {
+                    claim.supersede(other);
+                }
             }
         }
     }
@@ -395,6 +397,7 @@ public final class Listeners implements AutoCloseable {
                             ? byListener.get(name)
                             : openPort(request.spec(), request.detector(wanted), name, wanted);
         }
+        Claim predecessor = sharingLoops(request.plugin(), name);
         Claim claim;
         try {
             claim =
@@ -403,7 +406,7 @@ public final class Listeners implements AutoCloseable {
                             name,
                             wanted,
                             port,
-                            sharingLoops(request.plugin(), name),
+                            predecessor,
                             clock,
                             metrics);
         } catch (RuntimeException fromPlugin) {
@@ -411,6 +414,11 @@ public final class Listeners implements AutoCloseable {
                 closeIfAbandoned(port);
             }
             throw fromPlugin;
+        }
+        if (predecessor != null
+                && !predecessor.plugin().equals(request.plugin())
+                && Objects.equals(predecessor.port(), port)) {
+            claim.supersede(predecessor); // The new version has yet to prove itself.
         }
         claims.add(claim);
         if (port != null) {
@@ -572,6 +580,7 @@ public final class Listeners implements AutoCloseable {
     private synchronized void unclaim(List<Claim> ended) {
         for (Claim claim : ended) {
             claims.remove(claim);
+            claims.forEach(other -> other.reclaimFrom(claim));
             claim.release();
             Port port = claim.port();
             if (port != null) {

@@ -195,6 +195,14 @@ public final class PluginListeners implements Registration {
                         });
     }
 
+    /** Makes a channel close with a run on the same loops instead of this one. */
+    void transfer(Channel channel, PluginListeners target) {
+        if (!target.equals(this)) {
+            target.track(channel);
+            disown(channel);
+        }
+    }
+
     /** Releases a channel that is handed over, so that it is not closed with this plugin. */
     void disown(Channel channel) {
         channels.remove(channel);

@@ -101,19 +101,20 @@ final class PluginLoops {
                 });
     }
 
-    /** Runs a task on each loop, and returns true if it has succeeded on all in time. Blocks. */
-    boolean runOnEach(Consumer<EventLoop> task) {
-        boolean succeeded = true;
+    /** Runs a task on each loop. Returns the first failure or timeout, or null. Blocks. */
+    @Nullable String runOnEach(Consumer<EventLoop> task) {
+        String failure = null;
         for (EventExecutor loop : group) {
             var result = loop.submit(() -> task.accept((EventLoop) loop));
-            if (!result.awaitUninterruptibly(TIMEOUT.toMillis()) || !result.isSuccess()) {
+            boolean done = result.awaitUninterruptibly(TIMEOUT.toMillis());
+            if (failure == null && !result.isSuccess()) {
                 LOG.warn(
                         "A task of a plugin upgrade has failed or timed out on an event loop",
                         result.cause());
-                succeeded = false;
+                failure = done ? String.valueOf(result.cause()) : "an event loop did not respond";
             }
         }
-        return succeeded;
+        return failure;
     }
 
     private void shutDown() {

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import java.util.Set;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Enumeration;
+import java.io.InputStream;
+import java.io.IOException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -74,18 +80,58 @@ final class BundleUnit implements PluginUnit {
     @Override
     public void preload(BooleanSupplier wanted) {
         ClassLoader loader = open();
-        for (URL entry : Collections.list(bundle.findEntries("/", "*.class", true))) {
+        for (String path : ownClassFiles().keySet()) {
             if (!wanted.getAsBoolean()) {
                 return;
             }
-            String path = entry.getPath();
-            String name = path.substring(1, path.length() - ".class".length()).replace('/', '.');
+            String name = path.replace('/', '.');
             try {
                 // Reflection links a class without initializing it.
                 var _ = Class.forName(name, false, loader).getDeclaredConstructors();
             } catch (ClassNotFoundException | LinkageError _) {
                 // The class needs an optional library. If the plugin uses it, its start says so.
             }
+        }
+    }
+
+    /**
+     * Returns the sorted names of the classes that an earlier version has outside its libraries, and
+     * that this version refers to but lacks. Other unresolved references may be to optional code.
+     * Loads no class.
+     */
+    List<String> classesLostSince(BundleUnit earlier) {
+        Set<String> dropped = earlier.ownClassFiles().keySet();
+        Map<String, URL> own = ownClassFiles();
+        dropped.removeAll(own.keySet());
+        if (dropped.isEmpty()) {
+            return List.of();
+        }
+        return own.values().stream()
+                .flatMap(file -> referencedClasses(file).stream())
+                .distinct()
+                .filter(it -> dropped.contains(it) && bundle.getResource(it + ".class") == null)
+                .map(it -> it.replace('/', '.'))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the class files outside the nested jars, by binary name with slashes. */
+    private Map<String, URL> ownClassFiles() {
+        Map<String, URL> files = new HashMap<>();
+        Enumeration<URL> entries = bundle.findEntries("/", "*.class", true);
+        while (entries != null && entries.hasMoreElements()) {
+            URL entry = entries.nextElement();
+            String path = entry.getPath();
+            files.put(path.substring(1, path.length() - ".class".length()), entry);
+        }
+        return files;
+    }
+
+    private static List<String> referencedClasses(URL classFile) {
+        try (InputStream in = classFile.openStream()) {
+            return ClassOutline.references(in.readAllBytes());
+        } catch (IOException | IllegalArgumentException _) {
+            return List.of(); // If the plugin uses the class, its start says so.
         }
     }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.ClassEntry;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.classfile.ClassFile;
@@ -29,6 +31,21 @@ record ClassOutline(List<String> parents, @Nullable String fault) {
         model.superclass().ifPresent(parent -> parents.add(parent.asInternalName()));
         model.interfaces().forEach(parent -> parents.add(parent.asInternalName()));
         return new ClassOutline(parents, fault(model));
+    }
+
+    /**
+     * Returns the classes that a class file refers to, as binary names with slashes.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid class file
+     */
+    static List<String> references(byte[] file) {
+        var names = new ArrayList<String>();
+        for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
+            if (entry instanceof ClassEntry type) {
+                names.add(type.asInternalName());
+            }
+        }
+        return names;
     }
 
     private static @Nullable String fault(ClassModel model) {

@@ -79,6 +79,9 @@ public interface PluginActivator<P> {
         /**
          * Moves connections to a provider from {@link #startBeside}. Blocks. The provider is
          * stopped afterwards.
+         *
+         * @throws io.mortise.spi.RefusedException if the handover has failed and was reverted. The
+         *     successor is stopped instead
          */
         HandoverResult handOver(ActivePlugin successor);
     }

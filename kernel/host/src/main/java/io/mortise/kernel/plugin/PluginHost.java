@@ -446,7 +446,7 @@ public final class PluginHost implements AutoCloseable {
                         || slot.descriptor().upgrade() == Upgrade.RESTART;
         try {
             if (later) {
-                requireLoadable(kept);
+                requireLoadable(slot, kept);
             } else {
                 slot.upgrade(store.load(kept));
             }
@@ -470,8 +470,9 @@ public final class PluginHost implements AutoCloseable {
     /**
      * Resolves a bundle without running it, since the next start has no version to fall back on.
      */
-    private void requireLoadable(StoredBundle kept) throws IOException {
+    private void requireLoadable(PluginSlot slot, StoredBundle kept) throws IOException {
         BundleUnit trial = store.load(kept);
+        slot.requireComplete(trial);
         try {
             trial.open();
         } finally {

@@ -111,25 +111,37 @@ final class PluginRun {
     /**
      * Moves the connections to a run that was started beside this one. Returns null if the plugin
      * does not support that.
+     *
+     * @throws RefusedException if that fails. This run keeps serving, and the successor must be
+     *     stopped
      */
     @Nullable HandoverResult handOver(PluginRun successor) {
         Predecessor predecessor = asPredecessor();
         if (predecessor == null) {
             return null;
         }
-        resources.passThreadHandlesTo(successor.resources);
         try {
-            return DisposableThreads.call(
-                    "mortise-upgrade-" + unit.descriptor().id(),
-                    requireNonNull(successor.scope).loader(),
-                    HANDOVER_NANOS,
-                    () -> predecessor.handOver(successor.active.getFirst()));
-        } catch (Exception | LinkageError failed) {
-            LOG.error(
-                    "{} failed to hand over its connections; the remaining ones are closed",
-                    unit.descriptor().title(),
-                    failed);
-            return null;
+            HandoverResult result =
+                    DisposableThreads.call(
+                            "mortise-upgrade-" + unit.descriptor().id(),
+                            requireNonNull(successor.scope).loader(),
+                            HANDOVER_NANOS,
+                            () -> predecessor.handOver(successor.active.getFirst()));
+            resources.passThreadHandlesTo(successor.resources);
+            return result;
+        } catch (Exception | Error failed) {
+            successor.resources.passThreadHandlesTo(resources);
+            String cause;
+            if (failed instanceof RefusedException refused) {
+                cause = refused.refusal().message();
+            } else {
+                LOG.error(
+                        "{} failed to hand over its connections", unit.descriptor().title(), failed);
+                cause = failed.toString();
+            }
+            throw new RefusedException(
+                    Reason.INTERNAL_ERROR,
+                    successor.unit.descriptor().title() + " did not take over: " + cause);
         }
     }
 

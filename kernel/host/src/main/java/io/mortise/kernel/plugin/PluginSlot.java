@@ -154,6 +154,7 @@ final class PluginSlot {
         locked(
                 () -> {
                     lastHandover = null;
+                    requireComplete(next);
                     if (run == null) {
                         replaceIdle(next);
                     } else if (next.descriptor().exclusive() || unit.descriptor().exclusive()) {
@@ -162,6 +163,25 @@ final class PluginSlot {
                         replaceOverlapping(next);
                     }
                 });
+    }
+
+    /** Uninstalls and refuses a next version that has lost classes which it still uses. */
+    void requireComplete(PluginUnit next) {
+        List<String> lost =
+                unit instanceof BundleUnit installed && next instanceof BundleUnit candidate
+                        ? candidate.classesLostSince(installed)
+                        : List.of();
+        if (!lost.isEmpty()) {
+            next.uninstall();
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "%s uses the class %s%s, which its jar lacks: build it again; %s stays installed"
+                            .formatted(
+                                    next.descriptor().title(),
+                                    lost.getFirst(),
+                                    lost.size() == 1 ? "" : " and " + (lost.size() - 1) + " more",
+                                    unit.descriptor().version()));
+        }
     }
 
     /** Records why a healthy plugin was not started. */
@@ -214,12 +234,22 @@ final class PluginSlot {
     }
 
     /**
-     * New connections go to the new version as soon as it listens; then the old one hands over its
-     * connections, or drains them.
+     * Starts the new version beside the old one, which then hands over its connections, or drains
+     * them. If the handover fails, the new version is stopped instead.
      */
     private void replaceOverlapping(PluginUnit next) {
         PluginRun fresh = startBeside(next);
-        HandoverResult moved = requireNonNull(run).handOver(fresh);
+        HandoverResult moved;
+        try {
+            moved = requireNonNull(run).handOver(fresh);
+        } catch (RefusedException failed) {
+            LOG.error("{}", failed.refusal().message());
+            fresh.stop(host.drainNanos())
+                    .faults()
+                    .forEach(fault -> LOG.warn("{}: {}", next.descriptor().title(), fault));
+            next.uninstall();
+            throw keepsRunning(failed);
+        }
         if (moved != null) {
             LOG.info(
                     "{} has taken over {} connections; {} are closed{}",
@@ -260,13 +290,14 @@ final class PluginSlot {
         try {
             return startInstead(next);
         } catch (RefusedException failed) {
-            throw new RefusedException(
-                    failed.refusal().reason(),
-                    failed.refusal().message()
-                            + "; "
-                            + unit.descriptor().version()
-                            + " keeps running");
+            throw keepsRunning(failed);
         }
+    }
+
+    private RefusedException keepsRunning(RefusedException failed) {
+        return new RefusedException(
+                failed.refusal().reason(),
+                failed.refusal().message() + "; " + unit.descriptor().version() + " keeps running");
     }
 
     private PluginRun tryStart(PluginUnit starting) {

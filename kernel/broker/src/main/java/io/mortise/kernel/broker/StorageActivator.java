@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import java.util.Set;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.node.HostedStorageContext;
 import io.mortise.kernel.node.PluginEnvironment;
@@ -43,6 +44,9 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     private final String indexEngine;
     private final Map<String, List<String>> enginesByPlugin = new ConcurrentHashMap<>();
 
+    /** The engines of each plugin whose providers have been loaded, even if its start failed. */
+    private final Map<String, Set<String>> knownEngines = new ConcurrentHashMap<>();
+
     /**
      * Creates the activator.
      *
@@ -70,6 +74,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     @Override
     public ActivePlugin start(PluginScope scope, StorageEngineProvider provider) throws Exception {
         String id = scope.descriptor().id();
+        knownEngines.computeIfAbsent(id, _ -> ConcurrentHashMap.newKeySet()).add(provider.name());
         var within = new WithinLoader(provider, scope.loader());
         Registration engine =
                 logs.register(within, directory -> context(scope, provider, directory));
@@ -116,7 +121,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     @Override
     public List<String> users(String pluginId) {
         var names = new TreeSet<String>(OWN_LAST);
-        for (String engine : enginesByPlugin.getOrDefault(pluginId, List.of())) {
+        for (String engine : enginesOf(pluginId)) {
             for (LogId log : logs.keptBy(engine)) {
                 names.add(topicName.apply(log.topicId()));
             }
@@ -127,5 +132,26 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
             users.add("the sessions (state.index in mortise.yaml)");
         }
         return users;
+    }
+
+    /**
+     * Returns the engines that a plugin runs, or else the missing ones that it may provide. Only a
+     * provider names its engine, so a plugin that never loaded one may provide any that no other
+     * plugin is known for.
+     */
+    private List<String> enginesOf(String pluginId) {
+        List<String> running = enginesByPlugin.get(pluginId);
+        if (running != null) {
+            return running;
+        }
+        Set<String> own = knownEngines.get(pluginId);
+        return logs.missingEngines().stream()
+                .filter(
+                        engine ->
+                                own == null
+                                        ? knownEngines.values().stream()
+                                                .noneMatch(it -> it.contains(engine))
+                                        : own.contains(engine))
+                .toList();
     }
 }

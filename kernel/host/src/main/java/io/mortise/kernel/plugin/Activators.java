@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.kernel.plugin.PluginActivator.RemovalPolicy;
 
 import java.util.ArrayList;
@@ -35,10 +36,11 @@ final class Activators {
     /**
      * Returns the dependents that prevent an unforced uninstall.
      *
-     * @param runs whether the plugin is running; if not, only dependents that wait for it count
+     * @param runs whether the plugin is running; if not, those that could never do without it
+     *     have found another
      */
     List<String> needs(PluginDescriptor descriptor, boolean runs) {
-        return users(descriptor, parting -> runs || parting == RemovalPolicy.WAITS);
+        return users(descriptor, parting -> runs || parting != RemovalPolicy.NEVER);
     }
 
     private List<String> users(PluginDescriptor descriptor, Predicate<RemovalPolicy> which) {
@@ -48,6 +50,8 @@ final class Activators {
             boolean provided =
                     descriptor.provides().isEmpty()
                             ? activator.parting() == RemovalPolicy.WAITS
+                                    || (descriptor.kind() == PluginKind.STORAGE
+                                            && activator.service() == StorageEngineProvider.class)
                             : descriptor.provides().contains(activator.service().getName());
             if (provided && which.test(activator.parting())) {
                 users.addAll(activator.users(descriptor.id()));

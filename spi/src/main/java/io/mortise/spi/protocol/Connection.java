@@ -140,6 +140,15 @@ public interface Connection {
     void established();
 
     /**
+     * Reports that the plugin closes this connection because of an error in its own code, not
+     * because of the client or the network. The kernel raises an alarm while that happens to all new
+     * connections. It neither logs the error nor closes the connection.
+     */
+    default void reportInternalError() {
+        // Default for a connection that no listener has accepted.
+    }
+
+    /**
      * Restarts the first-frame timeout. Call it when reading resumes after the plugin made a client
      * wait in the middle of a frame.
      */

@@ -168,6 +168,9 @@ final class NodeParts {
         alarms.add(
                 AlarmKind.KEYS_STALE,
                 () -> plugins.withStaleKeys().stream().map(NodeParts::staleKeys));
+        alarms.add(
+                AlarmKind.PLUGIN_FAILED,
+                () -> listeners.failingPlugins().stream().map(NodeParts::failingConnections));
         return new NodeCore(
                 options.config(),
                 environment,
@@ -178,6 +181,13 @@ final class NodeParts {
                 alarms,
                 new NodeServices(),
                 closings);
+    }
+
+    private static String failingConnections(String plugin) {
+        return "plugin '"
+                + plugin
+                + "' fails every new connection by an error of its own. The log shows the cause;"
+                + " after an upgrade, 'mortise plugin rollback' returns to the previous version";
     }
 
     private static String staleKeys(String plugin) {

@@ -38,6 +38,9 @@ final class AcceptedConnection implements Connection {
     private volatile String name = "";
     private volatile @Nullable Principal principal;
 
+    /** See {@link ConnectionFailures}. */
+    private int round = ConnectionFailures.NO_ROUND;
+
     AcceptedConnection(Claim claim, Arrival arrival, InetSocketAddress remote, long sinceMillis) {
         this.claim = claim;
         this.arrival = arrival;
@@ -183,6 +186,15 @@ final class AcceptedConnection implements Connection {
     public void established() {
         arrival.pending().done();
         arrival.buffers().established();
+        if (round == ConnectionFailures.NO_ROUND) {
+            round = claim.plugin().failures().established();
+        }
+    }
+
+    @Override
+    public void reportInternalError() {
+        claim.plugin().failures().failed(round);
+        round = ConnectionFailures.PAST_ROUND;
     }
 
     @Override
@@ -202,6 +214,9 @@ final class AcceptedConnection implements Connection {
     /** Records that the next version of the plugin serves this connection. */
     void adoptedBy(Claim successor) {
         claim = successor;
+        if (round != ConnectionFailures.NO_ROUND) {
+            round = ConnectionFailures.PAST_ROUND;
+        }
     }
 
     Arrival arrival() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.RefusedException;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.spi.Refusal;
@@ -277,11 +278,14 @@ final class Claim {
         if (fence != null && channel.pipeline().get(InputFence.class) == null) {
             channel.pipeline().addLast(fence);
         }
+        own.plugin().track(channel);
+        var connection = new AcceptedConnection(this, arrival, remote, clock.wallMillis());
         try {
-            own.plugin().track(channel);
-            own.acceptor()
-                    .accept(new AcceptedConnection(this, arrival, remote, clock.wallMillis()));
+            own.acceptor().accept(connection);
         } catch (RuntimeException | LinkageError bug) {
+            if (!(bug instanceof RefusedException)) {
+                connection.reportInternalError();
+            }
             LOG.error(
                     "Plugin '{}' failed to accept a connection; the connection is closed",
                     plugin().id(),

@@ -148,6 +148,16 @@ public final class Listeners implements AutoCloseable {
                 .sum();
     }
 
+    /** Returns the sorted ids of the plugins that fail all new connections by their own error. */
+    public List<String> failingPlugins() {
+        return runs.stream()
+                .filter(it -> it.failures().isFailingAll())
+                .map(PluginListeners::id)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Stops accepting the connections of some plugins. */
     public void stopListening(Predicate<String> pluginIds) {
         runs.stream().filter(it -> pluginIds.test(it.id())).forEach(PluginListeners::stopListening);

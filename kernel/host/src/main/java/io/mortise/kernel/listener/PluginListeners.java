@@ -38,6 +38,7 @@ public final class PluginListeners implements Registration {
     private final ClassLoader loader;
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final List<Registration> claims = new ArrayList<>();
+    private final ConnectionFailures failures = new ConnectionFailures();
     private volatile @Nullable PluginLoops loops;
     private @Nullable Registration watch;
     private @Nullable Broker broker;
@@ -56,6 +57,10 @@ public final class PluginListeners implements Registration {
 
     Listeners listeners() {
         return listeners;
+    }
+
+    ConnectionFailures failures() {
+        return failures;
     }
 
     /** Lets the plugin admit clients to a broker. Call it before the plugin starts. */

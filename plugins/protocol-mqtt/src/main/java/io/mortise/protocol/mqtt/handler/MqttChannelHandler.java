@@ -175,6 +175,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
             handlers.loop.counters().failures().add(1);
+            connection.connection().reportInternalError();
             LOG.error(
                     "Closing the connection of {} after an unexpected exception",
                     connection,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
+import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import picocli.CommandLine.Command;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
             PluginCommands.List.class,
             PluginCommands.Install.class,
             PluginCommands.Upgrade.class,
+            PluginCommands.Rollback.class,
             PluginCommands.Start.class,
             PluginCommands.Stop.class,
             PluginCommands.Uninstall.class,
@@ -53,6 +55,22 @@ final class PluginCommands {
         String others = otherNodes(plugin);
         if (!others.isEmpty()) {
             command.out().println(others);
+        }
+    }
+
+    /** Prints a plugin whose version was changed, and what became of its connections. */
+    private static void printReplaced(BrokerCommand command, JsonNode plugin) {
+        print(command, plugin, BrokerCommand.text(plugin, "state").toLowerCase(Locale.ROOT));
+        JsonNode connections = plugin.path("connections");
+        if (connections.isObject()) {
+            String reason = BrokerCommand.text(connections, "reason");
+            command.out()
+                    .println(
+                            "connections: %s kept, %s closed%s"
+                                    .formatted(
+                                            connections.path("kept").asText(),
+                                            connections.path("closed").asText(),
+                                            reason.isEmpty() ? "" : ", because " + reason));
         }
     }
 
@@ -142,18 +160,20 @@ final class PluginCommands {
 
         @Override
         void run(ControlClient broker) {
-            JsonNode plugin = bring(broker, "upgrade=true&", bundle);
-            print(this, plugin, text(plugin, "state").toLowerCase(java.util.Locale.ROOT));
-            JsonNode connections = plugin.path("connections");
-            if (connections.isObject()) {
-                String reason = text(connections, "reason");
-                out().println(
-                                "connections: %s kept, %s closed%s"
-                                        .formatted(
-                                                connections.path("kept").asText(),
-                                                connections.path("closed").asText(),
-                                                reason.isEmpty() ? "" : ", because " + reason));
-            }
+            printReplaced(this, bring(broker, "upgrade=true&", bundle));
+        }
+    }
+
+    @Command(
+            name = "rollback",
+            description = "Returns a plugin to the version that it had before its last upgrade.")
+    static final class Rollback extends BrokerCommand {
+        @Parameters(paramLabel = "ID")
+        private String id = "";
+
+        @Override
+        void run(ControlClient broker) {
+            printReplaced(this, broker.send("POST", "/plugins/" + encoded(id) + "/rollback", null));
         }
     }
 

@@ -47,7 +47,7 @@ enum Scope {
                     POST /connectors/{name}/replay; POST /connectors/{name}/tasks/{task}/restart
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}
-                    POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}
+                    POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback
                     POST /plugins/{id}/start; POST /plugins/{id}/stop; GET /doctor; POST /login-links
                     GET /audit; GET /cluster; DELETE /cluster/members/{id}; GET,PUT,PATCH,DELETE /tenants/{name}
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile

@@ -53,6 +53,7 @@ public final class PluginRequests implements AdminResource {
     private static final String ROOT = "/api/v1/plugins";
     private static final String VERIFY = ROOT + "/verify";
     private static final String ONE = ROOT + "/{id}";
+    private static final String ROLLBACK = "rollback";
     private static final String DOCTOR = "/api/v1/doctor";
     private static final List<String> UPLOADS = List.of("POST " + ROOT, "POST " + VERIFY);
     private static final int FORBIDDEN = 403;
@@ -75,7 +76,7 @@ public final class PluginRequests implements AdminResource {
     private final Map<String, Answer> answers = new LinkedHashMap<>();
 
     private interface Answer {
-        Object to(CallerRights rights, String id, boolean force);
+        Object to(CallerRights rights, String id, boolean force) throws IOException;
     }
 
     public PluginRequests(PluginHost host) {
@@ -86,6 +87,7 @@ public final class PluginRequests implements AdminResource {
         answers.put("DELETE " + ONE, (_, id, force) -> ownRow(host.uninstall(id, force)));
         answers.put("POST " + ONE + "/start", (_, id, _) -> row(host.start(id)));
         answers.put("POST " + ONE + "/stop", (_, id, _) -> row(host.stop(id)));
+        answers.put("POST " + ONE + "/" + ROLLBACK, (_, id, _) -> upgradedRow(host.rollback(id)));
     }
 
     @Override
@@ -113,8 +115,8 @@ public final class PluginRequests implements AdminResource {
             return ok(answer(rights, request.method(), request.path(), force));
         } catch (RefusedException refused) {
             return refusal(refused.refusal());
-        } catch (RuntimeException bug) {
-            return bug(bug);
+        } catch (IOException | RuntimeException failed) {
+            return bug(failed);
         }
     }
 
@@ -128,6 +130,8 @@ public final class PluginRequests implements AdminResource {
             return rights.onBroker(Operation.ALTER); // The doctor may pause the broker.
         } else if (names.length == 1) {
             return null;
+        } else if (names.length > 2 && names[2].equals(ROLLBACK)) {
+            return onPlugin(rights, Operation.CREATE, EVERY_PLUGIN); // As for uploading that jar.
         }
         Operation operation =
                 switch (method) {
@@ -264,7 +268,8 @@ public final class PluginRequests implements AdminResource {
         return capabilities.stream().map(Capability::text).sorted().toList();
     }
 
-    private Object answer(CallerRights rights, String method, String path, boolean force) {
+    private Object answer(CallerRights rights, String method, String path, boolean force)
+            throws IOException {
         String[] names = names(path);
         String id = names.length > 1 ? names[1] : "";
         String pattern = names.length > 1 ? ONE + path.substring((ROOT + "/" + id).length()) : path;

@@ -1739,6 +1739,17 @@ paths:
         '200': {$ref: '#/components/responses/Plugin'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /plugins/{id}/rollback:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    post:
+      operationId: rollBackPlugin
+      tags: [plugins]
+      summary: Return a plugin to the version that it had before its last upgrade
+      description: Needs `create` on the plugin `*`.
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /plugins/{id}/start:
     parameters: [{$ref: '#/components/parameters/id'}]
     post:

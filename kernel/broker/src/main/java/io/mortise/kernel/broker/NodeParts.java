@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.broker;
 
+import java.util.Map;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.listener.BindRule;
@@ -171,6 +172,9 @@ final class NodeParts {
         alarms.add(
                 AlarmKind.PLUGIN_FAILED,
                 () -> listeners.failingPlugins().stream().map(NodeParts::failingConnections));
+        alarms.add(
+                AlarmKind.PLUGIN_FAILED,
+                () -> plugins.abandonedVersions().entrySet().stream().map(NodeParts::fallback));
         return new NodeCore(
                 options.config(),
                 environment,
@@ -188,6 +192,12 @@ final class NodeParts {
                 + plugin
                 + "' fails every new connection by an error of its own. The log shows the cause;"
                 + " after an upgrade, 'mortise plugin rollback' returns to the previous version";
+    }
+
+    /** Omits the cause, which can quote the configuration: the health route needs no login. */
+    private static String fallback(Map.Entry<String, String> abandoned) {
+        return "plugin '%s' runs its previous version, because %s did not start. 'mortise plugin list' shows the cause"
+                .formatted(abandoned.getKey(), abandoned.getValue());
     }
 
     private static String staleKeys(String plugin) {

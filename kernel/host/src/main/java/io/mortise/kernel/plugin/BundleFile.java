@@ -46,6 +46,22 @@ public record BundleFile(FileLayer files, Path root, String name) {
     private static final int ZIP_END_BYTES = 22;
     private static final int ZIP_END_DIRECTORY = 16;
 
+    /** Streams bytes to a new file and forces it. The file is deleted if that fails. */
+    static void write(FileLayer files, String name, InputStream bytes) throws IOException {
+        try (StorageFile file = files.open(name, OpenMode.CREATE_NEW)) {
+            byte[] chunk = new byte[CHUNK];
+            long position = 0;
+            for (int count = bytes.read(chunk); count >= 0; count = bytes.read(chunk)) {
+                file.write(ByteBuffer.wrap(chunk, 0, count), position);
+                position += count;
+            }
+            file.force();
+        } catch (IOException | RuntimeException failed) {
+            files.delete(name);
+            throw failed;
+        }
+    }
+
     /** Returns the OSGi location, with which the framework uses the file without copying it. */
     String location() {
         return "reference:" + root.resolve(name).toUri();

@@ -55,6 +55,7 @@ public final class BundleStore implements AutoCloseable {
     private final @Nullable DiskFileLayer shipped;
     private final SystemExports exports;
     private final PluginCatalog catalog;
+    private final PreviousVersions previous;
     private final BundleTrust trust;
     private final OsgiFramework space;
     private final AtomicLong uploads;
@@ -92,6 +93,7 @@ public final class BundleStore implements AutoCloseable {
         this.shipped = shipped;
         this.exports = exports;
         this.catalog = new PluginCatalog(metadata);
+        this.previous = new PreviousVersions(data, catalog);
         this.trust = trust;
         this.space = new OsgiFramework(data, exports);
         this.uploads = new AtomicLong(seed);
@@ -101,6 +103,10 @@ public final class BundleStore implements AutoCloseable {
 
     PluginCatalog catalog() {
         return catalog;
+    }
+
+    PreviousVersions previous() {
+        return previous;
     }
 
     SystemExports exports() {
@@ -245,20 +251,49 @@ public final class BundleStore implements AutoCloseable {
         }
     }
 
+    /**
+     * Copies a plugin's previous jar to a temporary file, or the shipped bundle that has succeeded
+     * it since.
+     *
+     * @throws RefusedException if the copy is missing or modified
+     */
+    BundleFile receivePrevious(PluginEntry entry) throws IOException {
+        BundleFile jar = previous.jar(entry.id());
+        if (!data.exists(jar.name()) || !jar.hash().equals(entry.hash())) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "data/%s is missing or has been modified: use 'mortise plugin upgrade FILE' with the jar of version %s"
+                            .formatted(jar.name(), entry.version()));
+        }
+        if (successor(entry, jar) != null) {
+            return receiveShipped(entry.id());
+        }
+        BundleFile received;
+        try (InputStream bytes = jar.stream()) {
+            received = write(entry.pinned() ? UPLOAD : UPLOAD_BY_ID, bytes);
+        }
+        byte[] signature = jar.signature();
+        if (signature != null) {
+            received.sign(signature);
+        }
+        return received;
+    }
+
+    /**
+     * Installs a plugin's previous jar in the OSGi framework. The metadata is not changed.
+     *
+     * @throws RefusedException if the jar is missing, modified or no longer trusted
+     */
+    BundleUnit loadPrevious(PluginEntry entry) throws IOException {
+        if (!isIntact(entry)) {
+            keep(receivePrevious(entry), entry);
+        }
+        return space.install(verified(entry));
+    }
+
     private BundleFile write(String prefix, InputStream bundle) throws IOException {
         String name = DIRECTORY + "/" + prefix + uploads.incrementAndGet() + ".jar";
-        try (StorageFile file = data.open(name, OpenMode.CREATE_NEW)) {
-            byte[] chunk = new byte[64 << 10];
-            long position = 0;
-            for (int count = bundle.read(chunk); count >= 0; count = bundle.read(chunk)) {
-                file.write(ByteBuffer.wrap(chunk, 0, count), position);
-                position += count;
-            }
-            file.force();
-        } catch (IOException | RuntimeException failed) {
-            data.delete(name);
-            throw failed;
-        }
+        BundleFile.write(data, name, bundle);
         return new BundleFile(data, data.root(), name);
     }
 
@@ -422,6 +457,7 @@ public final class BundleStore implements AutoCloseable {
         } else {
             catalog.remove(id);
         }
+        previous.forget(id);
         replaced.remove(id);
     }
 

@@ -50,6 +50,10 @@ final class BundleUnit implements PluginUnit {
         return judged.file().shortName();
     }
 
+    BundleFile jar() {
+        return judged.file();
+    }
+
     @Override
     public Origin origin() {
         return judged.origin();

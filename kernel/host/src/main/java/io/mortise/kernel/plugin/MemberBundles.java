@@ -50,9 +50,9 @@ public final class MemberBundles {
     private final Map<String, BundleFile> offered = new ConcurrentHashMap<>();
 
     /**
-     * The selection that the host reflects, for each plugin that has had an entry. Guarded by this.
+     * The entry that the host reflects, for each plugin that has one. Guarded by this.
      */
-    private final Map<String, Selection> followed = new TreeMap<>();
+    private final Map<String, PluginEntry> followed = new TreeMap<>();
 
     /** Why each plugin that does not follow its entry cannot. */
     private final Map<String, String> problems = new ConcurrentHashMap<>();
@@ -67,7 +67,7 @@ public final class MemberBundles {
         this.peers = peers;
         for (PluginEntry entry : store.catalog().entries()) {
             if (host.fault(entry.id()) == null || store.isIntact(entry)) {
-                followed.put(entry.id(), Selection.of(entry));
+                followed.put(entry.id(), entry);
             } else if (isEngine(entry)) {
                 lackedEngine = true;
             }
@@ -239,16 +239,15 @@ public final class MemberBundles {
         if (entry != null && !peers.runs(entry.kind())) {
             return;
         }
-        Selection wanted = Selection.of(entry);
-        if (wanted.equals(followed.getOrDefault(id, Selection.of(null)))
-                && !problems.containsKey(id)) {
+        PluginEntry former = followed.get(id);
+        if (Selection.of(entry).equals(Selection.of(former)) && !problems.containsKey(id)) {
             return;
         }
         if (entry != null) {
             fetchIfAbsent(entry);
         }
-        host.follow(id, entry);
-        followed.put(id, wanted);
+        host.follow(id, former, entry);
+        followed.compute(id, (_, _) -> entry);
         hasUnusedFiles = true;
     }
 }

@@ -47,6 +47,7 @@ public final class PluginHost implements AutoCloseable {
     private final BundleInspection inspection;
     private final BundleVerification verification;
     private final LoaderLeaks leaks;
+    private final PluginUpgrades upgrades;
     private final Activators activators = new Activators();
     private final Map<String, PluginSlot> slots = new ConcurrentSkipListMap<>();
 
@@ -80,6 +81,7 @@ public final class PluginHost implements AutoCloseable {
                 new BundleVerification(
                         inspection, store.exports(), PluginHost.class.getClassLoader());
         this.leaks = new LoaderLeaks(store.heapDump());
+        this.upgrades = new PluginUpgrades(this, store);
     }
 
     /** Registers the activator of an SPI interface. Call it before any plugin is started. */
@@ -97,7 +99,7 @@ public final class PluginHost implements AutoCloseable {
         return member;
     }
 
-    private StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
+    StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
             throws IOException {
         StoredBundle kept = store.keep(received, descriptor, origin);
         if (member != null) {
@@ -135,31 +137,25 @@ public final class PluginHost implements AutoCloseable {
 
     /**
      * Applies another node's installation, upgrade or removal. Only a storage plugin, or the next
-     * version of a plugin that hands over its connections, is started.
+     * version of a running plugin, is started.
+     *
+     * @param former the entry that the plugin reflects, or null
      */
-    void follow(String id, @Nullable PluginEntry entry) throws IOException {
+    void follow(String id, @Nullable PluginEntry former, @Nullable PluginEntry entry)
+            throws IOException {
         PluginSlot old = slots.get(id);
-        if (old != null
-                && entry != null
-                && !entry.hash().isEmpty()
-                && isEngineInCluster(old)
-                && old.status().state() == PluginState.ACTIVE) {
-            old.note("version " + entry.version() + " takes effect at restart");
+        PluginEntry upgrade = entry == null || entry.hash().isEmpty() ? null : entry;
+        if (old != null && upgrade != null && upgrades.follow(old, former, upgrade)) {
             return;
-        }
-        if (old != null && old.canHandOver() && store.wanted(id) == DesiredState.ACTIVE) {
-            PluginUnit next = store.unit(id, entry);
-            if (next != null) {
-                // The same file is the same bundle, as when only its pinning has changed.
-                if (!next.file().equals(old.unit().file())) {
-                    old.upgrade(next);
-                }
-                return;
-            }
         }
         if (old != null) {
             old.uninstall(true, () -> {});
             slots.remove(id);
+            if (upgrade != null) {
+                store.previous().upgraded(old.unit(), former, upgrade, isEngineInCluster(old));
+            } else {
+                store.previous().forget(id);
+            }
         }
         PluginUnit unit = store.unit(id, entry);
         if (unit != null) {
@@ -171,7 +167,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private boolean isEngineInCluster(PluginSlot slot) {
+    boolean isEngineInCluster(PluginSlot slot) {
         return member != null && slot.descriptor().kind() == PluginKind.STORAGE;
     }
 
@@ -348,6 +344,19 @@ public final class PluginHost implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the versions that did not start and whose predecessors were started, by plugin id. */
+    public Map<String, String> abandonedVersions() {
+        Map<String, String> versions = new TreeMap<>();
+        slots.forEach(
+                (id, slot) -> {
+                    String version = slot.abandonedVersion();
+                    if (version != null) {
+                        versions.put(id, version);
+                    }
+                });
+        return versions;
+    }
+
     /** Returns the ids of the optional shipped plugins that are not installed. */
     public List<String> offered() {
         return store.offered().ids().stream().filter(id -> !slots.containsKey(id)).toList();
@@ -431,57 +440,21 @@ public final class PluginHost implements AutoCloseable {
             store.discard(received);
             throw unknown(next.id(), "use install");
         }
-        try {
-            if (slot.status().state() != PluginState.STOPPED) {
-                store.refuseDowngrade(slot.descriptor(), next);
-            }
-        } catch (RefusedException refused) {
-            store.discard(received);
-            throw refused;
-        }
-        StoredBundle kept = keep(received, next, origin);
-        boolean later =
-                isEngineInCluster(slot)
-                        || next.upgrade() == Upgrade.RESTART
-                        || slot.descriptor().upgrade() == Upgrade.RESTART;
-        try {
-            if (later) {
-                requireLoadable(slot, kept);
-            } else {
-                slot.upgrade(store.load(kept));
-            }
-        } catch (RefusedException refused) {
-            store.deleteUnusedBundles();
-            throw refused;
-        }
-        try {
-            store.adopt(kept);
-        } catch (RefusedException refused) {
-            String what = later ? " is not installed" : " serves until the broker stops";
-            throw notCommitted(next.title() + what, refused);
-        }
-        store.deleteUnusedBundles();
-        if (later) {
-            slot.note("version " + next.version() + " takes effect at restart");
-        }
-        return slot.status();
+        return upgrades.upgrade(slot, received, next, origin);
     }
 
-    /**
-     * Resolves a bundle without running it, since the next start has no version to fall back on.
-     */
-    private void requireLoadable(PluginSlot slot, StoredBundle kept) throws IOException {
-        BundleUnit trial = store.load(kept);
-        slot.requireComplete(trial);
+    /** Returns a plugin to the version that it had before its last upgrade. */
+    public PluginStatus rollback(String id) throws IOException {
+        changing.lock();
         try {
-            trial.open();
+            return changed(upgradeNow(upgrades.receivePrevious(slot(id).descriptor().id())));
         } finally {
-            trial.uninstall();
+            changing.unlock();
         }
     }
 
     /** Builds the refusal for a change that was not committed, and that a restart may undo. */
-    private static RefusedException notCommitted(String what, RefusedException refused) {
+    static RefusedException notCommitted(String what, RefusedException refused) {
         return new RefusedException(
                 refused.refusal().reason(),
                 what
@@ -661,14 +634,18 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    PluginRun run(PluginUnit unit, @Nullable PluginRun previous) {
+    PluginRun run(PluginUnit unit, @Nullable PluginRun previous, Runnable onDefect) {
         PluginDescriptor descriptor = unit.descriptor();
-        return PluginRun.start(
-                unit,
-                PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id())),
-                activators.byService(),
-                limits.call(descriptor.kind()),
-                previous);
+        PluginRun run =
+                PluginRun.start(
+                        unit,
+                        PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id())),
+                        activators.byService(),
+                        limits.call(descriptor.kind()),
+                        previous,
+                        onDefect);
+        store.previous().started(unit);
+        return run;
     }
 
     Registration hold(String id) {
@@ -711,7 +688,7 @@ public final class PluginHost implements AutoCloseable {
         return store.wanted(slot.descriptor().id());
     }
 
-    private static void startAtBoot(PluginSlot slot, CountDownLatch done) {
+    private void startAtBoot(PluginSlot slot, CountDownLatch done) {
         try {
             startOrMarkFailed(slot);
         } finally {
@@ -719,11 +696,17 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private static void startOrMarkFailed(PluginSlot slot) {
+    private void startOrMarkFailed(PluginSlot slot) {
         try {
             slot.start();
         } catch (RefusedException told) {
             LOG.debug("{} is marked FAILED", slot.descriptor().title(), told);
+            changing.lock();
+            try {
+                upgrades.fallBack(slot);
+            } finally {
+                changing.unlock();
+            }
         }
     }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.net.BindException;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
@@ -29,6 +32,7 @@ final class PluginRun {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRun.class);
     private static final long THREADS_END_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long HANDOVER_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final int MAX_CAUSES = 20;
 
     private final PluginUnit unit;
     private final List<ActivePlugin> active = new CopyOnWriteArrayList<>();
@@ -52,6 +56,7 @@ final class PluginRun {
      *
      * @param callNanos the timeout for the start, and for the stop in addition to the drain time
      * @param previous the run that this one is to replace while both run, or null
+     * @param onDefect called before a failure is thrown, if the plugin's own code is its cause
      * @throws RefusedException if the start fails; the message names the plugin, the problem and
      *     the remedy, and the providers already started are stopped
      */
@@ -60,7 +65,8 @@ final class PluginRun {
             PluginConfig config,
             Map<String, PluginActivator<?>> activators,
             long callNanos,
-            @Nullable PluginRun previous) {
+            @Nullable PluginRun previous,
+            Runnable onDefect) {
         List<String> faults = unit.faults();
         if (!faults.isEmpty()) {
             throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
@@ -85,8 +91,26 @@ final class PluginRun {
             run.givenUp = true;
             RefusedException told = toRefusal(unit.descriptor(), failed, callNanos);
             run.stop(0);
+            if (isDefect(failed)) {
+                onDefect.run();
+            }
             throw told;
         }
+    }
+
+    /**
+     * Returns false for the exceptions that report a port or a setting, and for a start that has not
+     * returned and may still use the plugin's files.
+     */
+    private static boolean isDefect(Throwable failed) {
+        return Stream.iterate(failed, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .noneMatch(
+                        it ->
+                                it instanceof RefusedException
+                                        || it instanceof IllegalArgumentException
+                                        || it instanceof BindException
+                                        || it instanceof TimeoutException);
     }
 
     boolean ready() {

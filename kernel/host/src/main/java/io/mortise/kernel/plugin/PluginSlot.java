@@ -30,6 +30,11 @@ final class PluginSlot {
     private volatile @Nullable PluginRun run;
     private volatile PluginStatus status;
     private volatile @Nullable HandoverResult lastHandover;
+    private volatile boolean failedByDefect;
+
+    /** The version that did not start, and in whose place the previous one was started. */
+    private volatile @Nullable String abandonedVersion;
+
     private LoaderLeaks.@Nullable Suspect leaked;
 
     /**
@@ -53,6 +58,26 @@ final class PluginSlot {
 
     PluginDescriptor descriptor() {
         return unit.descriptor();
+    }
+
+    /** Returns true if the plugin is running. Waits for an operation that is in progress. */
+    boolean isRunning() {
+        lock.lock();
+        try {
+            return run != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns true if the plugin is FAILED because of its own code. */
+    boolean hasFailedByDefect() {
+        return failedByDefect && status.state() == PluginState.FAILED;
+    }
+
+    /** Returns the version that {@link #fallBack} has replaced, or null. */
+    @Nullable String abandonedVersion() {
+        return abandonedVersion;
     }
 
     /** Returns false only if the plugin is running but not ready to serve. */
@@ -162,7 +187,29 @@ final class PluginSlot {
                     } else {
                         replaceOverlapping(next);
                     }
+                    abandonedVersion = null;
                 });
+    }
+
+    /** Starts the previous version in the place of one that is FAILED. If it fails too, throws. */
+    void fallBack(PluginUnit previous) {
+        locked(
+                () -> {
+                    PluginStatus failed = status;
+                    if (failed.state() != PluginState.FAILED) {
+                        previous.uninstall();
+                        return;
+                    }
+                    replaceIdle(previous);
+                    abandonedVersion = failed.version();
+                    note("runs in the place of a failed upgrade: " + failed.reason());
+                });
+    }
+
+    /** Records that the plugin's next start will have another version, or null for this one. */
+    void awaitRestart(@Nullable String version) {
+        abandonedVersion = null;
+        note(version == null ? null : "version " + version + " takes effect at restart");
     }
 
     /** Uninstalls and refuses a next version that has lost classes which it still uses. */
@@ -189,8 +236,8 @@ final class PluginSlot {
         status = status(unit, status.state(), reason, null);
     }
 
-    /** Sets the status note of an upgrade that takes effect later. */
-    void note(String note) {
+    /** Sets the status note about an upgrade that has not taken effect. */
+    void note(@Nullable String note) {
         lastHandover = null;
         status = status(unit, status.state(), status.reason(), note);
     }
@@ -226,7 +273,7 @@ final class PluginSlot {
             if (canHandOver()) {
                 next.preload(() -> true); // Otherwise the event loops would load the classes.
             }
-            return host.run(next, run);
+            return host.run(next, run, () -> {});
         } catch (RefusedException failed) {
             next.uninstall();
             throw failed;
@@ -301,8 +348,9 @@ final class PluginSlot {
     }
 
     private PluginRun tryStart(PluginUnit starting) {
+        failedByDefect = false;
         try {
-            return host.run(starting, null);
+            return host.run(starting, null, () -> failedByDefect = true);
         } catch (RefusedException failed) {
             LOG.error("{}", failed.refusal().message());
             become(PluginState.FAILED, failed.refusal().message(), null);

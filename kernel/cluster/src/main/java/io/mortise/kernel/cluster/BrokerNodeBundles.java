@@ -38,6 +38,19 @@ public record BrokerNodeBundles(ActiveNodeLink link) implements BundlePeers {
     }
 
     @Override
+    public void report(BundlePeers.FailedUpgrade failure) {
+        ActiveNodeLink.Active active = link.active();
+        if (active != null) {
+            ClusterBundlePeers.report(link.peers(), active.member(), failure);
+        }
+    }
+
+    @Override
+    public boolean isActive() {
+        return false;
+    }
+
+    @Override
     public List<BundlePeers.NodeState> states(PluginStatus own) {
         return List.of();
     }

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -45,12 +47,20 @@ final class BundleProtocol {
      */
     record BundleRequest(String hash, long position, @Nullable PluginEntry stage) {}
 
+    /** Reports a failed upgrade. Release 0.8.0 takes it for a request of that jar. */
+    record FailureReport(String hash, FailedUpgrade failure) {}
+
     private BundleProtocol() {}
 
     /** Answers another node. Blocks. */
     static byte[] respond(MemberBundles bundles, byte[] encoded) {
         try {
-            return response(0, handle(bundles, JSON.readValue(encoded, BundleRequest.class)));
+            JsonNode request = JSON.readTree(encoded);
+            if (request.has("failure")) {
+                bundles.upgradeFailed(JSON.treeToValue(request, FailureReport.class).failure());
+                return response(0, ByteBuffer.allocate(0));
+            }
+            return response(0, handle(bundles, JSON.treeToValue(request, BundleRequest.class)));
         } catch (RefusedException refused) {
             return response(1, UTF_8.encode(refused.refusal().message()));
         } catch (IOException failed) {
@@ -79,6 +89,11 @@ final class BundleProtocol {
         call(node, new BundleRequest(entry.hash(), 0, entry));
     }
 
+    /** Tells a node of a failed upgrade. Blocks. */
+    static void report(PeerClient node, FailedUpgrade failure) throws IOException {
+        call(node, new FailureReport(failure.hash(), failure));
+    }
+
     /** Passes a node's bundle to a receiver. Blocks. */
     static @Nullable BundleFile fetch(PeerClient node, String hash, BundlePeers.Receiver receiver)
             throws IOException {
@@ -91,7 +106,7 @@ final class BundleProtocol {
      * Throws a {@link RefusedException} if the node refuses, and an IOException if it does not
      * answer.
      */
-    private static byte[] call(PeerClient node, BundleRequest request) throws IOException {
+    private static byte[] call(PeerClient node, Record request) throws IOException {
         byte[] response;
         try {
             response =

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.cluster;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
@@ -39,6 +41,7 @@ import java.util.stream.Stream;
 
 /** Reaches the plugin hosts of the other members over the peer link. Thread-safe. */
 public final class ClusterBundlePeers implements BundlePeers {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterBundlePeers.class);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration STAGE_TIMEOUT = Duration.ofMinutes(5);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -170,6 +173,29 @@ public final class ClusterBundlePeers implements BundlePeers {
             }
         }
         throw new RefusedException(Reason.BUSY, failures.toString());
+    }
+
+    @Override
+    public void report(FailedUpgrade failure) {
+        for (Member member : reachable()) {
+            report(node.link(), new Peer(member.nodeId(), member.host(), member.port()), failure);
+        }
+    }
+
+    static void report(PeerLink link, Peer member, FailedUpgrade failure) {
+        PeerClient client = link.client(member.host(), member.port() + 1, CHUNK_TIMEOUT);
+        try {
+            BundleProtocol.report(client, failure);
+        } catch (IOException | RefusedException failed) {
+            LOG.debug("Cannot report a failed upgrade to node {}", member.id(), failed);
+        } finally {
+            client.disconnect();
+        }
+    }
+
+    @Override
+    public boolean isActive() {
+        return node.replicator().role() == Role.ACTIVE;
     }
 
     @Override

@@ -22,6 +22,9 @@ public interface BundlePeers {
      */
     record NodeState(int id, @Nullable String version, String state, @Nullable String reason) {}
 
+    /** An upgrade that has failed on one node, which keeps running the previous version. */
+    record FailedUpgrade(String id, String version, String hash, String cause) {}
+
     /** Stores a bundle that another node sends. */
     interface Receiver {
         /** Returns null if the bundle is not the wanted one. */
@@ -48,6 +51,12 @@ public interface BundlePeers {
      * @throws RefusedException if no reachable member has it
      */
     BundleFile fetch(String hash, Receiver receiver);
+
+    /** Tells the active node of a failed upgrade, if it can be reached. */
+    void report(FailedUpgrade failure);
+
+    /** Returns true if this node is the active one. */
+    boolean isActive();
 
     /** Returns the state of a plugin on every member. */
     List<NodeState> states(PluginStatus own);

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.plugin;
 
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
@@ -32,6 +33,9 @@ import java.util.function.Function;
 public final class MemberBundles {
     private static final Logger LOG = LoggerFactory.getLogger(MemberBundles.class);
 
+    /** A failed upgrade is reported again after this many calls of {@link #follow}. */
+    private static final int REPORT_INTERVAL = 5;
+
     /** The part of a plugin's entry that selects its bundle. */
     private record Selection(String hash, boolean pinned, boolean removed) {
         static Selection of(@Nullable PluginEntry entry) {
@@ -45,6 +49,10 @@ public final class MemberBundles {
     private final PluginHost host;
     private final BundleStore store;
     private final BundlePeers peers;
+    private final UpgradeWithdrawals withdrawals;
+
+    /** The calls of {@link #follow} since each failed upgrade, by plugin id. Guarded by this. */
+    private final Map<String, Integer> failureAges = new TreeMap<>();
 
     /** The files that other members may fetch although the metadata does not name them, by hash. */
     private final Map<String, BundleFile> offered = new ConcurrentHashMap<>();
@@ -61,7 +69,8 @@ public final class MemberBundles {
     private volatile long followedVersion;
     private boolean hasUnusedFiles;
 
-    MemberBundles(PluginHost host, BundleStore store, BundlePeers peers) throws IOException {
+    MemberBundles(PluginHost host, BundleStore store, BundlePeers peers, UpgradeWithdrawals withdrawals) throws IOException {
+        this.withdrawals = withdrawals;
         this.host = host;
         this.store = store;
         this.peers = peers;
@@ -161,6 +170,19 @@ public final class MemberBundles {
         peers.awaitFollowers();
     }
 
+    /** Throws a {@link RefusedException} if the last upgrade has failed on another member. */
+    void confirmUpgrade(String id) {
+        PluginEntry entry = store.catalog().entry(id);
+        if (entry != null) {
+            withdrawals.confirm(entry);
+        }
+    }
+
+    /** Called when another node reports that an upgrade has failed there. Does not block. */
+    public void upgradeFailed(FailedUpgrade failure) {
+        withdrawals.report(failure);
+    }
+
     // Following the active node.
 
     /** Fetches a file from another member, like {@link PluginHost#receive}. */
@@ -226,12 +248,22 @@ public final class MemberBundles {
                     LOG.warn("{}; retrying", problem);
                 }
             }
+            reportFailure(id);
         }
         if (hasUnusedFiles && problems.isEmpty() && peers.isInSync()) {
             hasUnusedFiles = false;
             store.deleteUnusedBundles();
         }
         followedVersion = version;
+    }
+
+    private void reportFailure(String id) {
+        FailedUpgrade failure = host.upgrades().failure(id);
+        if (failure == null) {
+            failureAges.remove(id);
+        } else if (failureAges.merge(id, 1, Integer::sum) % REPORT_INTERVAL == 1) {
+            peers.report(failure);
+        }
     }
 
     private void follow(String id) throws IOException {

@@ -91,7 +91,8 @@ public final class PluginHost implements AutoCloseable {
 
     /** Makes changes reach all members of a cluster. Call it after {@link #addBundles}. */
     public void shareWith(BundlePeers peers) throws IOException {
-        member = new MemberBundles(this, store, peers);
+        var withdrawals = new UpgradeWithdrawals(this, peers, scheduler, changing);
+        member = new MemberBundles(this, store, peers, withdrawals);
     }
 
     /** Returns the bundles of a cluster's member, or null on a single node. */
@@ -426,7 +427,11 @@ public final class PluginHost implements AutoCloseable {
     public PluginStatus upgrade(BundleFile received) throws IOException {
         changing.lock();
         try {
-            return changed(upgradeNow(received));
+            PluginStatus status = changed(upgradeNow(received));
+            if (member != null) {
+                member.confirmUpgrade(status.id());
+            }
+            return status;
         } finally {
             changing.unlock();
         }
@@ -660,6 +665,10 @@ public final class PluginHost implements AutoCloseable {
         return leaks;
     }
 
+    PluginUpgrades upgrades() {
+        return upgrades;
+    }
+
     Activators activators() {
         return activators;
     }
@@ -719,7 +728,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private PluginSlot slot(String id) {
+    PluginSlot slot(String id) {
         PluginSlot slot = slots.get(id);
         if (slot == null) {
             String nearest = NearestName.of(id, slots.keySet());

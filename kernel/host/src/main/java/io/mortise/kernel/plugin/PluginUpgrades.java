@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
@@ -26,6 +29,9 @@ final class PluginUpgrades {
 
     private final PluginHost host;
     private final BundleStore store;
+
+    /** The upgrades that have failed on this node without a command to fail, by plugin id. */
+    private final Map<String, FailedUpgrade> failures = new ConcurrentHashMap<>();
 
     PluginUpgrades(PluginHost host, BundleStore store) {
         this.host = host;
@@ -134,7 +140,12 @@ final class PluginUpgrades {
                     && previous.untried()
                     && slot.unit() instanceof BundleUnit bundle
                     && bundle.jar().hash().equals(previous.replacedBy())) {
+                String cause = String.valueOf(slot.status().reason());
                 slot.fallBack(store.loadPrevious(previous.entry()));
+                failures.put(
+                        failed.id(),
+                        new FailedUpgrade(
+                                failed.id(), failed.version(), previous.replacedBy(), cause));
                 LOG.error(
                         "{} did not start, so the previous version {} runs in its place",
                         failed.title(),
@@ -176,15 +187,41 @@ final class PluginUpgrades {
         if (slot.descriptor().upgrade() == Upgrade.RESTART && !slot.canHandOver()) {
             return false;
         }
+        FailedUpgrade failure = failure(entry.id());
+        if (failure != null) {
+            throw new RefusedException(Reason.INTERNAL_ERROR, failure.cause());
+        }
         PluginUnit next = store.unit(entry.id(), entry);
         if (next == null || (next instanceof AbsentUnit && !slot.canHandOver())) {
             return false;
         }
         // The same file is the same bundle, as when only its pinning has changed.
         if (!next.file().equals(old.file())) {
-            slot.upgrade(next);
+            upgradeOnce(slot, next, entry);
             store.previous().upgraded(old, former, entry, false);
         }
         return true;
+    }
+
+    /** Remembers a failure whose repetition would disturb the clients of the running version. */
+    private void upgradeOnce(PluginSlot slot, PluginUnit next, PluginEntry entry) {
+        try {
+            slot.upgrade(next);
+        } catch (RefusedException refused) {
+            if (!slot.canHandOver() || refused.refusal().reason() == Reason.INTERNAL_ERROR) {
+                String cause = refused.refusal().message();
+                failures.put(
+                        entry.id(),
+                        new FailedUpgrade(entry.id(), entry.version(), entry.hash(), cause));
+            }
+            throw refused;
+        }
+    }
+
+    /** Returns the failure on this node of the upgrade that the metadata names, or null. */
+    @Nullable FailedUpgrade failure(String id) {
+        PluginEntry entry = store.catalog().entry(id);
+        return failures.computeIfPresent(
+                id, (_, it) -> entry != null && entry.hash().equals(it.hash()) ? it : null);
     }
 }

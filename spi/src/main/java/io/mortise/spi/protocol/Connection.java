@@ -141,8 +141,8 @@ public interface Connection {
 
     /**
      * Reports that the plugin closes this connection because of an error in its own code, not
-     * because of the client or the network. The kernel raises an alarm while that happens to all new
-     * connections. It neither logs the error nor closes the connection.
+     * because of the client or the network. The kernel raises an alarm while that happens to all
+     * new connections. It neither logs the error nor closes the connection.
      */
     default void reportInternalError() {
         // Default for a connection that no listener has accepted.

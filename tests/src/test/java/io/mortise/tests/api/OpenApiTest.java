@@ -315,6 +315,9 @@ class OpenApiTest {
         plansBeside(installed);
         api.call(200, "DELETE", "/connectors/c", "");
         api.post("/plugins/sink/stop", "");
+        api.upload(200, "/plugins?upgrade=true", sink("1.11.0").source("made.Sink", SINK).bytes());
+        assertThat(api.post("/plugins/sink/rollback", "").path("version").asText())
+                .isEqualTo("1.10.0");
         api.post("/plugins/sink/start", "");
 
         api.call(200, "DELETE", "/plugins/sink", "");

@@ -25,8 +25,10 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.Will;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.protocol.ConnectionHandover;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.plugin.DefectiveBuild;
 import io.mortise.tests.plugin.Tokens;
 import io.mortise.tests.process.ChildProcess;
 import io.netty.util.ResourceLeakDetector;
@@ -43,12 +45,20 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -243,7 +253,7 @@ class PluginUpgradeTest {
     void aFailedStartKeepsTheConnectionsAndALowerLimitClosesThem() throws Exception {
         CodecClient client = open("client");
         configure("receiveMaximum: 0", "");
-        assertThatThrownBy(this::upgrade).hasMessageContaining("keeps running");
+        assertThatThrownBy(() -> upgrade()).hasMessageContaining("keeps running");
         client.publish("room/a", 1, 1, bytes("still here"));
         expect(client, PacketType.PUBACK);
 
@@ -271,6 +281,148 @@ class PluginUpgradeTest {
         sender.send(Ping.REQUEST);
         assertThat(sender.receive()).isEqualTo(Ping.RESPONSE);
         assertThat(broker.plugins().doctor()).isEmpty();
+    }
+
+    @Test
+    void aBuildThatCannotServeIsRefusedWithoutClosingAConnection() throws Exception {
+        CodecClient device = open("device");
+        try (var wills = watchWills()) {
+            assertThatThrownBy(() -> upgrade(build().without("PublishHandler")))
+                    .hasMessageContainingAll("PublishHandler, which its jar lacks");
+            for (String method : List.of("prepareAdoption", "checkHandover")) {
+                assertThatThrownBy(() -> upgrade(build().throwing("MqttServer", method)))
+                        .hasMessageContainingAll(DefectiveBuild.DEFECT, "keeps running")
+                        .hasMessageNotContaining("connections closed");
+            }
+            device.publish("wills/none", 1, 1, bytes("no will"));
+            assertThat(wills.succeeds()).contains("no will").containsOnlyOnce("sending CONNECT");
+        }
+        open("late");
+        assertThat(broker.plugins().status("protocol-mqtt").version()).isNotEqualTo("9.0.0");
+        assertThat(broker.plugins().stop("protocol-mqtt").note()).isNull();
+    }
+
+    @Test
+    void aFailedAdoptionCostsOnlyThatConnectionAndNoWill() throws Exception {
+        List<CodecClient> devices = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            devices.add(open("device-" + i));
+        }
+        CodecClient fatal = open("x".repeat(2_000));
+        DefectiveBuild build =
+                build().throwing("MqttServer", "adopt", PluginUpgradeTest::isStateLarge);
+        var upgrading = new AtomicBoolean(true);
+        try (var wills = watchWills();
+                var threads = Executors.newSingleThreadExecutor()) {
+            // Connections with a pending publish have paused when the handover stops.
+            Future<?> load =
+                    threads.submit(
+                            () -> {
+                                do {
+                                    publishOnEach(devices);
+                                } while (upgrading.get());
+                                return null;
+                            });
+            try {
+                assertThatThrownBy(() -> upgrade(build))
+                        .hasMessageContainingAll(
+                                DefectiveBuild.DEFECT, "connections closed: 1;", "keeps running");
+            } finally {
+                upgrading.set(false);
+            }
+            load.get();
+            publishOnEach(devices);
+            assertThatThrownBy(fatal::receive).isInstanceOf(IOException.class);
+            open("late").publish("wills/none", 1, 1, bytes("no will"));
+            assertThat(wills.succeeds()).contains("no will").containsOnlyOnce("sending CONNECT");
+        }
+        Await.until("the watcher has left", () -> mqttClients() == 201);
+        assertThat(upgrade()).endsWith("connections: 201 kept, 0 closed\n");
+    }
+
+    @Test
+    void aBuildThatAdoptsNothingCostsAtMostOneConnectionForEachLoop() throws Exception {
+        for (int i = 0; i < 200; i++) {
+            open("device-" + i);
+        }
+        long loops =
+                Thread.getAllStackTraces().keySet().stream()
+                        .filter(it -> it.getName().matches("mortise-protocol-mqtt-\\d+"))
+                        .count();
+
+        assertThatThrownBy(() -> upgrade(build().throwing("MqttServer", "adopt")))
+                .hasMessageContaining("keeps running");
+
+        assertThat(mqttClients()).isBetween(200 - loops, 199L);
+    }
+
+    @Test
+    void failingEveryNewConnectionRaisesAnAlarmUntilTheRollback() throws Exception {
+        CodecClient device = open("device");
+        upgrade(build().throwing("ConnectHandler", "onConnect"));
+        for (int i = 0; i < 3; i++) {
+            assertThat(broker.administration().health().alarms()).isEmpty();
+            assertThatThrownBy(() -> open("late")).isInstanceOf(IOException.class);
+        }
+        Administration.Health health = broker.administration().health();
+        assertThat(health.ready()).isTrue();
+        assertThat(health.alarms()).extracting(it -> it.name()).containsExactly("plugin-failed");
+
+        Await.until("the failed clients have left", () -> mqttClients() == 1);
+        assertThat(command("plugin rollback protocol-mqtt"))
+                .contains(System.getProperty("mortise.version") + " is active", "1 kept, 0 closed");
+        assertThat(broker.administration().health().alarms()).isEmpty();
+        publishOnEach(List.of(device, open("late")));
+    }
+
+    /** Pushes a value other than 0 if the exported state, the second parameter, is large. */
+    private static void isStateLarge(CodeBuilder code) {
+        code.aload(2)
+                .invokevirtual(
+                        ClassDesc.of(ConnectionHandover.Exported.class.getName()),
+                        "state",
+                        MethodTypeDesc.of(ConstantDescs.CD_byte.arrayType()))
+                .arraylength()
+                .loadConstant(1_000)
+                .idiv();
+    }
+
+    private long mqttClients() {
+        var request =
+                new Administration.Request(
+                        "GET", "/api/v1/clients", Map.of("limit", "1000"), null, new byte[0]);
+        byte[] body = broker.administration().handle(request).toCompletableFuture().join().body();
+        return Pattern.compile("\"listener\":\"mqtt\"")
+                .matcher(new String(body, UTF_8))
+                .results()
+                .count();
+    }
+
+    private static void publishOnEach(List<CodecClient> devices) throws IOException {
+        for (CodecClient device : devices) {
+            device.publish("room/a", 1, 1, bytes("21.5"));
+        }
+        for (CodecClient device : devices) {
+            expect(device, PacketType.PUBACK);
+        }
+    }
+
+    /** Starts a subscriber that ends after the first message on the topic of the wills. */
+    private ChildProcess watchWills() throws Exception {
+        var subscriber =
+                ChildProcess.bash(
+                        "exec stdbuf -oL mosquitto_sub -d -h 127.0.0.1 -q 1 -t 'wills/#' -C 1 -p "
+                                + broker.port("mqtt"));
+        subscriber.await("received SUBACK");
+        return subscriber;
+    }
+
+    private static DefectiveBuild build() throws IOException {
+        return new DefectiveBuild("protocol-mqtt", "9.0.0");
+    }
+
+    private void upgrade(DefectiveBuild build) throws IOException {
+        command("plugin upgrade " + build.writeTo(folder.resolve("defective.jar")));
     }
 
     private void configure(String settings, String listener) throws IOException {

@@ -3,10 +3,10 @@
 package io.mortise.tests.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.BundleFile;
-import io.mortise.kernel.plugin.HandoverResult;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.tests.process.ChildProcess;
@@ -107,9 +107,11 @@ class AdmittedHandoverTest {
                         "mosquitto_pub -h 127.0.0.1 -q 1 -t news -m x -p " + broker.port("mqtt"));
                 assertThat(client.getInputStream().read()).isEqualTo(2);
 
-                host.upgrade(version(host, 3));
-                assertThat(host.lastHandover("toy"))
-                        .isEqualTo(new HandoverResult(0, 1, "the plugin has failed; see the log"));
+                assertThatThrownBy(() -> host.upgrade(version(host, 3)))
+                        .hasMessageContainingAll(
+                                "a defective version",
+                                "connections closed: 1",
+                                "2.0.0 keeps running");
                 assertThat(client.getInputStream().read()).isEqualTo(-1);
             }
             assertThat(host.stop("toy").note()).isNull();

@@ -127,6 +127,7 @@ class AdminAccessTest {
         assertThat(call(200, ann, "GET", "/rules", "")).contains("\"rules\":[]");
         assertThat(call(200, ann, "GET", "/plugins", "")).contains("\"plugins\":[]");
         call(403, ann, "POST", "/plugins/auth-builtin/stop", "");
+        call(403, ann, "POST", "/plugins/auth-builtin/rollback", "");
         call(403, ann, "POST", "/plugins", "no jar");
         call(403, ann, "GET", "/doctor", "");
 

@@ -16,8 +16,6 @@ import io.mortise.spi.protocol.Protocol;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
-
 /** A protocol with the listeners that it opened. */
 record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration running)
         implements ActivePlugin, Predecessor {

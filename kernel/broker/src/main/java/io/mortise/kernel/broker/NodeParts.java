@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.broker;
 
-import java.util.Map;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.listener.BindRule;
@@ -33,6 +32,7 @@ import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.topic.BrokerTopics;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import java.util.Set;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.node.HostedStorageContext;
 import io.mortise.kernel.node.PluginEnvironment;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;

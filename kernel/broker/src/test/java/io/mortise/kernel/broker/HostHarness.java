@@ -94,7 +94,7 @@ final class HostHarness implements AutoCloseable {
                                 Map.of(
                                         name,
                                         listenerSettings.getOrDefault(
-                                                name, ListenerSettings.DEFAULT.withPort(0))),
+                                                name, ListenerSettings.DEFAULT)),
                         (listener, address) -> null,
                         clock,
                         scheduler,

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.kernel.cluster.peer.FrameKind;
@@ -16,6 +15,7 @@ import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.BundlePeers;
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;

@@ -3,8 +3,6 @@
 
 package io.mortise.kernel.cluster;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
@@ -25,6 +23,9 @@ import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Receiver;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;

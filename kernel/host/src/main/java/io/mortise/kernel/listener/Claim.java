@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
-import io.mortise.spi.RefusedException;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.protocol.ConnectionAcceptor;

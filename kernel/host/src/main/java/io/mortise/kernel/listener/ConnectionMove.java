@@ -18,6 +18,8 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +57,7 @@ final class ConnectionMove {
     private final Run target;
     private final Mode mode;
     private final AtomicInteger moved = new AtomicInteger();
-    private final AtomicInteger closed = new AtomicInteger();
+    private final Set<Channel> closed = ConcurrentHashMap.newKeySet();
     private final Queue<AcceptedConnection> paused = new ConcurrentLinkedQueue<>();
     private final Semaphore finished = new Semaphore(0);
 
@@ -96,7 +98,12 @@ final class ConnectionMove {
 
     /** Returns the number of connections that this move has closed. */
     int closed() {
-        return closed.get();
+        return closed.size();
+    }
+
+    /** Returns true if this move has closed a connection. Its channel may linger as active. */
+    boolean hasClosed(AcceptedConnection connection) {
+        return closed.contains(connection.channel());
     }
 
     /** Returns the connections that the source has declined to export, and may no longer read. */
@@ -187,7 +194,7 @@ final class ConnectionMove {
 
     /** Ends the session first and without its will, since the client has not failed. */
     private void close(Channel channel, @Nullable Exported exported) {
-        closed.incrementAndGet();
+        closed.add(channel);
         if (exported != null) {
             exported.quota().close();
             Session session = exported.session();

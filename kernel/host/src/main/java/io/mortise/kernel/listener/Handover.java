@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import static java.util.function.Predicate.not;
+
 import io.mortise.kernel.listener.ConnectionMove.Mode;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -20,8 +22,8 @@ import java.util.Map;
  * loops. A channel stays on its loop, so its session and the kernel's handlers are not disturbed.
  *
  * <p>The next run gets no connection, not even a new one, until it has prepared every loop. The old
- * run keeps its listeners throughout. At the first failure the handover therefore stops, and runs in
- * reverse for the connections that the next run already has.
+ * run keeps its listeners throughout. At the first failure the handover therefore stops, and runs
+ * in reverse for the connections that the next run already has.
  */
 public final class Handover {
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
@@ -91,7 +93,7 @@ public final class Handover {
         next.listeners.stopListening();
         boolean prepared = loops.runOnEach(old.protocol::prepareAdoption) == null;
         var back = new ConnectionMove(next, old, prepared && canReturn() ? Mode.ALL : Mode.CLOSE);
-        back.run(connectionsToExport(next, old));
+        back.run(connectionsToExport(next, old).stream().filter(not(forward::hasClosed)).toList());
         // Only an adoption resumes a connection that has paused reading for its export.
         var resumed = new ConnectionMove(old, old, prepared ? Mode.ALL : Mode.CLOSE);
         resumed.run(forward.paused());

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
-import static java.util.Objects.requireNonNull;
-
 import io.mortise.kernel.listener.Transport.LoopThreads;
 import io.mortise.kernel.traffic.TrafficRecorder;
 import io.mortise.spi.Reason;
@@ -410,15 +408,7 @@ public final class Listeners implements AutoCloseable {
         Claim predecessor = sharingLoops(request.plugin(), name);
         Claim claim;
         try {
-            claim =
-                    new Claim(
-                            request,
-                            name,
-                            wanted,
-                            port,
-                            predecessor,
-                            clock,
-                            metrics);
+            claim = new Claim(request, name, wanted, port, predecessor, clock, metrics);
         } catch (RuntimeException fromPlugin) {
             if (port != null) {
                 closeIfAbandoned(port);

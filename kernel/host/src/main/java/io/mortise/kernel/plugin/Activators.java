@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.kernel.plugin.PluginActivator.RemovalPolicy;
+import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +36,8 @@ final class Activators {
     /**
      * Returns the dependents that prevent an unforced uninstall.
      *
-     * @param runs whether the plugin is running; if not, those that could never do without it
-     *     have found another
+     * @param runs whether the plugin is running; if not, those that could never do without it have
+     *     found another
      */
     List<String> needs(PluginDescriptor descriptor, boolean runs) {
         return users(descriptor, parting -> runs || parting != RemovalPolicy.NEVER);

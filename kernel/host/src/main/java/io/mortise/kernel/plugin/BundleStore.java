@@ -10,8 +10,6 @@ import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.runtime.FileLayer.OpenMode;
-import io.mortise.spi.runtime.StorageFile;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,12 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import java.util.Set;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Enumeration;
-import java.io.InputStream;
-import java.io.IOException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -15,9 +9,14 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.wiring.BundleWiring;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
-import java.util.Collections;
+import java.util.Enumeration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** A plugin that is loaded from an OSGi bundle. */
@@ -99,9 +98,9 @@ final class BundleUnit implements PluginUnit {
     }
 
     /**
-     * Returns the sorted names of the classes that an earlier version has outside its libraries, and
-     * that this version refers to but lacks. Other unresolved references may be to optional code.
-     * Loads no class.
+     * Returns the sorted names of the classes that an earlier version has outside its libraries,
+     * and that this version refers to but lacks. Other unresolved references may be to optional
+     * code. Loads no class.
      */
     List<String> classesLostSince(BundleUnit earlier) {
         Set<String> dropped = earlier.ownClassFiles().keySet();

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
@@ -57,9 +57,7 @@ public final class MemberBundles {
     /** The files that other members may fetch although the metadata does not name them, by hash. */
     private final Map<String, BundleFile> offered = new ConcurrentHashMap<>();
 
-    /**
-     * The entry that the host reflects, for each plugin that has one. Guarded by this.
-     */
+    /** The entry that the host reflects, for each plugin that has one. Guarded by this. */
     private final Map<String, PluginEntry> followed = new TreeMap<>();
 
     /** Why each plugin that does not follow its entry cannot. */
@@ -69,7 +67,9 @@ public final class MemberBundles {
     private volatile long followedVersion;
     private boolean hasUnusedFiles;
 
-    MemberBundles(PluginHost host, BundleStore store, BundlePeers peers, UpgradeWithdrawals withdrawals) throws IOException {
+    MemberBundles(
+            PluginHost host, BundleStore store, BundlePeers peers, UpgradeWithdrawals withdrawals)
+            throws IOException {
         this.withdrawals = withdrawals;
         this.host = host;
         this.store = store;

@@ -7,7 +7,6 @@ import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
-import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -345,7 +344,9 @@ public final class PluginHost implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the versions that did not start and whose predecessors were started, by plugin id. */
+    /**
+     * Returns the versions that did not start and whose predecessors were started, by plugin id.
+     */
     public Map<String, String> abandonedVersions() {
         Map<String, String> versions = new TreeMap<>();
         slots.forEach(

@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.net.BindException;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
@@ -19,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.BindException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** One run of one version of a plugin, from its start until its resources are released. */
 final class PluginRun {
@@ -99,8 +99,8 @@ final class PluginRun {
     }
 
     /**
-     * Returns false for the exceptions that report a port or a setting, and for a start that has not
-     * returned and may still use the plugin's files.
+     * Returns false for the exceptions that report a port or a setting, and for a start that has
+     * not returned and may still use the plugin's files.
      */
     private static boolean isDefect(Throwable failed) {
         return Stream.iterate(failed, Objects::nonNull, Throwable::getCause)
@@ -160,7 +160,9 @@ final class PluginRun {
                 cause = refused.refusal().message();
             } else {
                 LOG.error(
-                        "{} failed to hand over its connections", unit.descriptor().title(), failed);
+                        "{} failed to hand over its connections",
+                        unit.descriptor().title(),
+                        failed);
                 cause = failed.toString();
             }
             throw new RefusedException(

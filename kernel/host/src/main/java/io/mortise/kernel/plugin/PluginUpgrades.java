@@ -2,11 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
+import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.kernel.plugin.PreviousVersions.Previous;
@@ -19,6 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Changes the version of an installed plugin on this node: by an upgrade, by following another

@@ -24,9 +24,9 @@ import java.util.Objects;
  * Keeps a copy of the jar that each plugin had on this node before its last upgrade, in {@code
  * data/previous-plugins}. Thread-safe; the methods block.
  *
- * <p>A copy counts only while the metadata names the jar that replaced it, so a crash or a change by
- * an earlier release leaves at most an unused file. A failure to write is logged, and costs only the
- * way back.
+ * <p>A copy counts only while the metadata names the jar that replaced it, so a crash or a change
+ * by an earlier release leaves at most an unused file. A failure to write is logged, and costs only
+ * the way back.
  */
 final class PreviousVersions {
     private static final Logger LOG = LoggerFactory.getLogger(PreviousVersions.class);

@@ -25,9 +25,9 @@ import java.util.concurrent.locks.Lock;
  * Rolls an upgrade back on the active node, and so on all nodes, when another node reports that it
  * has failed there. Thread-safe.
  *
- * <p>A version that has been serving is withdrawn only right after its upgrade, so that a node which
- * returns much later does not downgrade the cluster. A version that waits for restarts is withdrawn
- * only while no member runs it, since it may have changed that member's files.
+ * <p>A version that has been serving is withdrawn only right after its upgrade, so that a node
+ * which returns much later does not downgrade the cluster. A version that waits for restarts is
+ * withdrawn only while no member runs it, since it may have changed that member's files.
  */
 final class UpgradeWithdrawals {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeWithdrawals.class);

@@ -8,10 +8,15 @@ public final class EchoBundles {
 
     /** A good one; {@code version} is its prefix too, so that an answer tells who gave it. */
     public static TestBundle echo(String id, String version) {
+        return starting(id, version, "");
+    }
+
+    /** One whose start runs some statements after its listener is open. */
+    public static TestBundle starting(String id, String version, String statements) {
         return TestBundle.of(id)
                 .version(version)
                 .provider("toy.EchoProvider")
-                .source("toy.EchoProvider", provider(id, version, ""));
+                .source("toy.EchoProvider", provider(id, version, statements));
     }
 
     /** One whose start throws after its listener is open. */

@@ -1,0 +1,119 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_void;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.tests.distribution.Shipped;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/** A copy of a shipped bundle with another version and a defect. */
+public final class DefectiveBuild {
+    /** The message of the exception that a defective method throws. */
+    public static final String DEFECT = "a planted defect";
+
+    private static final String DESCRIPTOR = "META-INF/mortise/plugin.json";
+
+    private final Map<String, byte[]> entries = new LinkedHashMap<>();
+
+    /** Reads a shipped bundle, and gives it a version. */
+    public DefectiveBuild(String id, String version) throws IOException {
+        try (var jar = new ZipInputStream(Files.newInputStream(Shipped.bundle(id)))) {
+            for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+                entries.put(entry.getName(), jar.readAllBytes());
+            }
+        }
+        entries.compute(
+                DESCRIPTOR,
+                (_, json) ->
+                        new String(json, UTF_8)
+                                .replace(System.getProperty("mortise.version"), version)
+                                .getBytes(UTF_8));
+    }
+
+    /** Removes a class, given its simple name. */
+    public DefectiveBuild without(String type) {
+        entries.remove(path(type));
+        return this;
+    }
+
+    /** Makes a method always throw. */
+    public DefectiveBuild throwing(String type, String method) {
+        return throwing(type, method, CodeBuilder::iconst_1);
+    }
+
+    /**
+     * Makes a method throw under a condition.
+     *
+     * @param condition pushes an int that is not 0 if the call is to fail
+     */
+    public DefectiveBuild throwing(String type, String method, Consumer<CodeBuilder> condition) {
+        var guard =
+                new CodeTransform() {
+                    @Override
+                    public void atStart(CodeBuilder code) {
+                        condition.accept(code);
+                        code.ifThen(DefectiveBuild::fail);
+                    }
+
+                    @Override
+                    public void accept(CodeBuilder code, CodeElement element) {
+                        code.with(element);
+                    }
+                };
+        var transform =
+                ClassTransform.transformingMethodBodies(
+                        it -> it.methodName().equalsString(method), guard);
+        entries.compute(
+                path(type),
+                (_, file) -> ClassFile.of().transformClass(ClassFile.of().parse(file), transform));
+        return this;
+    }
+
+    private static void fail(CodeBuilder code) {
+        ClassDesc exception = ClassDesc.of(IllegalStateException.class.getName());
+        code.new_(exception)
+                .dup()
+                .loadConstant(DEFECT)
+                .invokespecial(exception, "<init>", MethodTypeDesc.of(CD_void, CD_String))
+                .athrow();
+    }
+
+    private String path(String type) {
+        var paths =
+                entries.keySet().stream().filter(it -> it.endsWith("/" + type + ".class")).toList();
+        assertThat(paths).as(type).hasSize(1);
+        return paths.getFirst();
+    }
+
+    /** Writes the jar, and returns its path. */
+    public Path writeTo(Path file) throws IOException {
+        try (var jar = new ZipOutputStream(Files.newOutputStream(file))) {
+            for (Map.Entry<String, byte[]> entry : entries.entrySet()) {
+                jar.putNextEntry(new ZipEntry(entry.getKey()));
+                jar.write(entry.getValue());
+            }
+        }
+        return file;
+    }
+}

@@ -52,6 +52,16 @@ public interface ProtocolQueues {
     }
 
     /**
+     * Like {@link #readableBy(Principal, String)}, for a protocol whose answer also depends on the
+     * queue. The broker calls this method, which by default ignores the queue.
+     *
+     * @param queue the queue's name in the user's tenant, as for {@link #describeQueue}
+     */
+    default Predicate<StoredMessage> readableBy(Principal user, String host, String queue) {
+        return readableBy(user, host);
+    }
+
+    /**
      * Returns the most recent dead-lettering of a message that this protocol published as a dead
      * letter. Returns null for any other message, even if its publisher supplied dead-letter
      * headers.

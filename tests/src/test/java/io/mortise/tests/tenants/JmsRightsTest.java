@@ -114,6 +114,44 @@ class JmsRightsTest extends TenantFixture {
     }
 
     @Test
+    void aSubscriberDoesNotReadQueuesThroughTheirTopic() throws Exception {
+        Account boss = tenant("mint");
+        Account bob = new Account("bob@mint", "mint").create(broker, "none");
+        String rule = "acl add --tenant mint --user bob@mint ";
+        command(0, rule + "--resource exchange --operation read amq.topic");
+        command(0, rule + "--resource queue --type prefix jms.");
+        try (JMSContext owner = jms(boss);
+                JMSContext reader = jms(bob)) {
+            Topic tap = owner.createTopic("amq%2Edefault.#");
+            owner.createSharedDurableConsumer(tap, "all").close();
+            owner.createProducer().send(owner.createQueue("payroll"), "secret");
+            Queue subscription = reader.createQueue("jms.durable..all");
+
+            List<ThrowingCallable> attempts =
+                    List.of(
+                            () -> reader.createConsumer(tap),
+                            () ->
+                                    reader.createConsumer(
+                                            reader.createTopic("amq%2Eexchange%2Ehr.#")),
+                            () -> reader.createSharedDurableConsumer(tap, "all"));
+            assertThat(attempts)
+                    .allSatisfy(
+                            it ->
+                                    assertThatThrownBy(it)
+                                            .hasMessageContaining("amqp:unauthorized-access"));
+            assertThat(reader.createBrowser(subscription).getEnumeration().hasMoreElements())
+                    .isFalse();
+            try (JMSConsumer consumer = reader.createConsumer(subscription)) {
+                assertThat(consumer.receiveNoWait()).isNull();
+            }
+            assertThat(
+                            owner.createSharedDurableConsumer(tap, "all")
+                                    .receiveBodyNoWait(String.class))
+                    .isEqualTo("secret");
+        }
+    }
+
+    @Test
     void delayedMessagesOfATransactionCountAsStoredBytes() {
         var tenant = LimitedTenant.create(broker, "dock");
         try (JMSContext jms =

@@ -49,7 +49,8 @@ final class QueuePreview {
     private static Predicate<StoredMessage> readable(AdminCall call, AdministeredQueue queue) {
         ProtocolQueues protocol = queue.protocol();
         if (protocol != null) {
-            return protocol.readableBy(call.principal(), call.rights().host());
+            return protocol.readableBy(
+                    call.principal(), call.rights().host(), queue.queue().spec().name());
         } else if (queue.isShared()) {
             return _ -> true; // Each row needs the right to read its topic.
         }

@@ -172,8 +172,8 @@ final class AmqpServer
     }
 
     @Override
-    public Predicate<StoredMessage> readableBy(Principal user, String host) {
-        return queues.readableBy(user, host);
+    public Predicate<StoredMessage> readableBy(Principal user, String host, String queue) {
+        return queues.readableBy(user, host, queue);
     }
 
     @Override

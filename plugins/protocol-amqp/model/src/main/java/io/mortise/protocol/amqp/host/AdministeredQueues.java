@@ -68,8 +68,8 @@ public final class AdministeredQueues implements ProtocolQueues {
     }
 
     @Override
-    public Predicate<StoredMessage> readableBy(Principal user, String host) {
-        return hosts.denials(user, host)::allow;
+    public Predicate<StoredMessage> readableBy(Principal user, String host, String queue) {
+        return hosts.readable(user, host, DeclaredQueue.clientsName(queue));
     }
 
     @Override

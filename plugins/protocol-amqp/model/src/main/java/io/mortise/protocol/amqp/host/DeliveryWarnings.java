@@ -102,6 +102,16 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    /** Called at the start for a queue with a {@linkplain Binding#isTap tap}. */
+    void storedTap(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' is bound to amq.topic with a key that begins with"
+                        + " 'amq%2E', which selects the messages of other queues or exchanges. They"
+                        + " stay in the queue unless a consumer may read their source. Delete the"
+                        + " queue if this is not intended",
+                queue);
+    }
+
     /** Called for a new binding. */
     void bound(Exchange source, Binding binding, boolean toStream) {
         if (binding.isFilter(source.matching()) && !toStream) {

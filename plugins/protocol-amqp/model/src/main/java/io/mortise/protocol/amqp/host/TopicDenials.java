@@ -153,7 +153,7 @@ public final class TopicDenials {
         return Addresses.shared(Words.of(key)).startsWith("amq.");
     }
 
-    private static boolean coversAllTopics(AccessRule rule) {
+    static boolean coversAllTopics(AccessRule rule) {
         String pattern = rule.pattern();
         return switch (rule.patternType()) {
             case LITERAL -> pattern.equals("*");

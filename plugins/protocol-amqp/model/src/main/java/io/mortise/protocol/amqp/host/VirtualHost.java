@@ -283,6 +283,10 @@ public final class VirtualHost {
             DeclaredQueue queue = queue(DeclaredQueue.clientsName(found.spec().name()));
             if (queue != null) {
                 filters.complete(queue, executor);
+                if (table.hasTaps()
+                        && table.bindingsTo(queue.name()).stream().anyMatch(Binding::isTap)) {
+                    warnings.storedTap(queue.name());
+                }
             }
         }
     }

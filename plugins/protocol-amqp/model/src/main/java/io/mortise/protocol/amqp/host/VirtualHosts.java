@@ -10,6 +10,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
 
 /**
  * The registry of virtual hosts. Each is a tenant of the broker, and {@code /} is the default
@@ -139,6 +141,19 @@ public final class VirtualHosts implements AutoCloseable {
     /** Returns a new test for the topics that a user is denied to read through queues. */
     public TopicDenials denials(Principal user, String host) {
         return new TopicDenials(context.broker().security(), context.broker().topics(), user, host);
+    }
+
+    /** Returns a new test for the taps that a user may create in its virtual host. */
+    public TapRights tapRights(Principal user, String host) {
+        return new TapRights(context.broker().security(), of(user.tenant()), user, host);
+    }
+
+    /**
+     * Returns a new test for the borrowed messages of a queue that a user may receive. It is not
+     * thread-safe.
+     */
+    public Predicate<StoredMessage> readable(Principal user, String host, String queue) {
+        return tapRights(user, host).readableIn(queue).and(denials(user, host)::allow);
     }
 
     /** Returns the cluster-wide parameters. */

@@ -38,7 +38,9 @@ public final class Addresses {
     /** The topic of the default exchange. */
     public static final String DEFAULT_TOPIC = "amq.default";
 
-    static final String TRANSIENT_TOPIC = "amq.transient";
+    /** The topic of all exchanges that have none of their own. */
+    public static final String TRANSIENT_TOPIC = "amq.transient";
+
     static final String EXCHANGE_PREFIX = "amq.exchange.";
     private static final String STREAM_PREFIX = "amq.queue.";
     private static final String CATCH_ALL_TOPIC = "mqtt";
@@ -151,11 +153,8 @@ public final class Addresses {
         if (topic.equals(TRANSIENT_TOPIC)) {
             return Map.of();
         }
-        boolean system =
-                topic.startsWith("amq.")
-                        && !topic.equals(Exchange.AMQ_TOPIC)
-                        && isExchange.test(topic);
-        Origin origin = system ? new Origin(topic, "") : origin(topic);
+        Origin origin =
+                isOfSystemExchange(topic, isExchange) ? new Origin(topic, "") : origin(topic);
         boolean shared = origin.exchange().equals(Exchange.AMQ_TOPIC);
         return Map.of(
                 "exchange",
@@ -164,6 +163,28 @@ public final class Addresses {
                 origin.routingKey(),
                 "bindingKey",
                 shared ? origin.routingKey() + ".#" : "");
+    }
+
+    private static boolean isOfSystemExchange(String topic, Predicate<String> isExchange) {
+        return topic.startsWith("amq.")
+                && !topic.equals(Exchange.AMQ_TOPIC)
+                && isExchange.test(topic);
+    }
+
+    /**
+     * Returns the exchange and routing key whose messages are stored at an address, or null if the
+     * address belongs to {@code amq.topic}. For a queue or a stream, these are the default exchange
+     * and its name.
+     *
+     * @param isExchange tests whether an exchange with a name exists
+     */
+    public static @Nullable Origin owner(String address, Predicate<String> isExchange) {
+        String[] levels = address.split("/", -1);
+        Origin origin =
+                isOfSystemExchange(levels[0], isExchange)
+                        ? new Origin(levels[0], words(levels, 1))
+                        : origin(address);
+        return origin.exchange().equals(Exchange.AMQ_TOPIC) ? null : origin;
     }
 
     /** Returns the name of the durable exchange that a topic is named after, or null. */
@@ -194,7 +215,7 @@ public final class Addresses {
      *
      * @param exchange the exchange that it was published to
      */
-    record Origin(String exchange, String routingKey) {}
+    public record Origin(String exchange, String routingKey) {}
 
     private static List<String> levels(Exchange exchange) {
         List<String> levels = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.mapping.Deaths.Death;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,19 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
                         properties.headers(),
                         stored.reserved(HeaderNames.AMQP_KEYS.charAt(2)));
         return of(properties, message.exchange(), keys, queue, reason, routingKey, nowMillis);
+    }
+
+    /** Returns the queues in which a borrowed message has died, or none if it is no dead letter. */
+    public static List<String> formerQueues(OutboundMapping mapping, StoredMessage stored) {
+        ByteBuf keys = stored.reserved(HeaderNames.AMQP_KEYS.charAt(2));
+        if (keys == null) {
+            return List.of();
+        }
+        mapping.load(stored);
+        FieldTable headers = BasicProperties.read(mapping.properties().duplicate()).headers();
+        return RoutingKeys.read(mapping.routingKey(), headers, keys).died()
+                ? Deaths.queues(headers)
+                : List.of();
     }
 
     private static String text(DeathReason reason) {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes the death history in a message's headers: RabbitMQ's {@code x-death}, with one
@@ -132,6 +133,13 @@ public final class Deaths {
         return all(headers).stream()
                 .filter(death -> exchange.equals(text(death, "exchange")))
                 .flatMap(death -> RoutingKeys.texts(death, "routing-keys").stream().limit(1))
+                .toList();
+    }
+
+    /** Returns the names of the queues in which a message has died. */
+    static List<String> queues(FieldTable headers) {
+        return all(headers).stream()
+                .flatMap(death -> Stream.ofNullable(text(death, "queue")))
                 .toList();
     }
 

@@ -37,6 +37,16 @@ public record Binding(
                 };
     }
 
+    /**
+     * Returns true for a tap: a filter of {@code amq.topic} whose first word names a topic that
+     * begins with {@code amq.}. Queues and the other exchanges store their messages in such topics.
+     */
+    public boolean isTap() {
+        return source.equals(Exchange.AMQ_TOPIC)
+                && routingKey.startsWith("amq%2E")
+                && isFilter(ExchangeType.TOPIC);
+    }
+
     /** Returns this binding with its arguments in the order of their names. */
     Binding sorted() {
         return new Binding(source, toQueue, destination, routingKey, arguments.sorted());

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
@@ -36,6 +37,7 @@ public final class RoutingTable {
     private final Predicate<Exchange> knowsAllBindings;
     private Function<String, @Nullable String> alternates = _ -> null;
     private int bindingCount;
+    private final AtomicInteger tapCount = new AtomicInteger();
     private long changes;
     private volatile long version;
 
@@ -220,6 +222,11 @@ public final class RoutingTable {
         }
     }
 
+    /** Returns true if any binding {@linkplain Binding#isTap is a tap}. Takes no lock. */
+    public boolean hasTaps() {
+        return tapCount.get() > 0;
+    }
+
     /** Returns the number of exchanges. */
     public int exchangeCount() {
         lock.readLock().lock();
@@ -316,6 +323,9 @@ public final class RoutingTable {
                 return false;
             }
             bindingCount++;
+            if (binding.isTap()) {
+                tapCount.incrementAndGet();
+            }
             source.matching.add(binding);
             Binding sorted = binding.sorted();
             if (!sorted.equals(binding)) {
@@ -447,6 +457,9 @@ public final class RoutingTable {
         }
         removed.bindings().add(binding);
         bindingCount--;
+        if (binding.isTap()) {
+            tapCount.decrementAndGet();
+        }
         source.matching.remove(binding);
         source.unsorted.computeIfPresent(
                 binding.sorted(), (_, all) -> all.remove(binding) && all.isEmpty() ? null : all);

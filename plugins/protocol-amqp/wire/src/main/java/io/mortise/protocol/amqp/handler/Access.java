@@ -14,6 +14,7 @@ import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.protocol.amqp.session.AmqpConnection;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -22,6 +23,7 @@ import io.mortise.spi.security.Security;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Checks RabbitMQ's configure, write and read permissions against the broker's access rules, and
@@ -89,8 +91,8 @@ public final class Access {
     }
 
     /**
-     * Checks a binding key against the user's topic permission and denials, if the source exchange
-     * exists.
+     * Checks a binding key against the user's topic permission and denials, and against its rights
+     * to the queues and exchanges that the key taps.
      */
     public void readKey(AmqpConnection client, VirtualHost host, Binding binding) {
         Exchange exchange = host.table().exchange(binding.source());
@@ -98,7 +100,8 @@ public final class Access {
             check(client, host, Operation.READ, exchange, binding.routingKey());
         }
         if (binding.source().equals(Exchange.AMQ_TOPIC)
-                && denials(client).cover(binding.routingKey())) {
+                && (denials(client).cover(binding.routingKey())
+                        || !hosts.tapRights(client.principal(), client.host()).allow(binding))) {
             throw refused(
                     client,
                     Operation.READ,
@@ -157,8 +160,12 @@ public final class Access {
         }
     }
 
-    /** Returns a new test for the topics that the client is denied to read. */
-    public TopicDenials denials(AmqpConnection client) {
+    /** Returns a new test for the messages of a queue that the client may receive. */
+    public Predicate<StoredMessage> readable(AmqpConnection client, String queue) {
+        return hosts.readable(client.principal(), client.host(), queue);
+    }
+
+    private TopicDenials denials(AmqpConnection client) {
         return hosts.denials(client.principal(), client.host());
     }
 

@@ -142,7 +142,9 @@ final class ConsumeHandler {
                     new Deliveries(
                             channel, consumer, queue, timeoutMillis, rights, mapping, tracing);
             consumer.attach(
-                    queue.queue().consumeReadable(spec, deliveries, rights.readable(client)),
+                    queue.queue()
+                            .consumeReadable(
+                                    spec, deliveries, rights.readable(client, queue.name())),
                     deliveries);
         }
         channel.add(consumer);
@@ -243,7 +245,9 @@ final class ConsumeHandler {
         ConsumerSpec spec = new ConsumerSpec(channel.connection().loop().executor(), 0, 0, settles);
         GetDelivery gets = new GetDelivery(channel, taker, queue, rights, mapping, tracing);
         taker.attach(
-                queue.queue().consumeReadable(spec, gets, rights.readable(channel.connection())),
+                queue.queue()
+                        .consumeReadable(
+                                spec, gets, rights.readable(channel.connection(), queue.name())),
                 gets);
         channel.addTaker(taker);
         return gets;

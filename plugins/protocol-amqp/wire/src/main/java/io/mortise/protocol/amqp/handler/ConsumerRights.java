@@ -31,8 +31,8 @@ final class ConsumerRights {
     }
 
     /** Returns a new test for the messages of its queue that a consumer may receive. */
-    Predicate<StoredMessage> readable(ClientConnection client) {
-        return access.denials(client)::allow;
+    Predicate<StoredMessage> readable(ClientConnection client, String queue) {
+        return access.readable(client, queue);
     }
 
     /**

@@ -54,7 +54,7 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
         super(channel, consumer, queue, -1, rights, mapping, tracing);
         this.prefetch = prefetch;
         this.filter = filter;
-        this.readable = rights.readable(channel.connection());
+        this.readable = rights.readable(channel.connection(), queue.name());
         this.mapping = mapping;
     }
 

@@ -72,7 +72,7 @@ abstract class QueueReader implements MessageSource, QueueListener {
 
     /** Returns a new test for the messages that the client may read. */
     final Predicate<StoredMessage> readable() {
-        return link.services().access().denials(link.connection())::allow;
+        return link.services().access().readable(link.connection(), queue.name());
     }
 
     /** Resumes the offers after one was declined. */

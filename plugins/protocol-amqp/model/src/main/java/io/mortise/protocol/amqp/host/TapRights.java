@@ -1,0 +1,206 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.host;
+
+import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.Addresses.Origin;
+import io.mortise.protocol.amqp.mapping.DeadLetter;
+import io.mortise.protocol.amqp.mapping.OutboundMapping;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.Words;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides what one user may read through a {@linkplain Binding#isTap tap}, such as the key {@code
+ * amq%2Edefault.orders}. The user needs the right to read the tapped queue or exchange, or the
+ * topic that stores its messages. A denial of either wins.
+ *
+ * <p>A binding does not record its author, and may be older than the rules or than this check. So
+ * the right is required both to create a tap and to receive its messages.
+ *
+ * <p>Not thread-safe. In a virtual host without taps, testing a message only reads a counter.
+ */
+public final class TapRights {
+    private final Security security;
+    private final VirtualHost virtualHost;
+    private final Principal user;
+    private final String host;
+    private final Map<ResourceType, Optional<Predicate<String>>> denials =
+            new EnumMap<>(ResourceType.class);
+    private long denialsVersion = -1;
+
+    TapRights(Security security, VirtualHost virtualHost, Principal user, String host) {
+        this.security = security;
+        this.virtualHost = virtualHost;
+        this.user = user;
+        this.host = host;
+    }
+
+    /** Returns true if a binding is no tap, or if the user may read everything that it selects. */
+    public boolean allow(Binding binding) {
+        if (!binding.isTap()) {
+            return true;
+        }
+        DeclaredQueue queue = virtualHost.queue(binding.destination());
+        if (queue != null && queue.isStream()) {
+            return true; // A stream has no filters, and gets only what amq.topic routes to it.
+        }
+        List<String> words = Words.of(binding.routingKey());
+        String topic = topicOf(binding);
+        if (words.size() > 1 && isWildcard(words.get(1))) {
+            if (topic.equals(Addresses.DEFAULT_TOPIC)) {
+                return mayReadAll(ResourceType.QUEUE, topic);
+            } else if (topic.equals(Addresses.TRANSIENT_TOPIC)) {
+                return mayReadAll(ResourceType.EXCHANGE, topic);
+            }
+        }
+        String address = Addresses.shared(words);
+        Origin owner = ownerOf(address);
+        boolean wildcards = words.stream().anyMatch(TapRights::isWildcard);
+        return owner == null || mayRead(owner, wildcards ? topic : address);
+    }
+
+    /** Returns a test for the borrowed messages of a queue that the user may receive. */
+    Predicate<StoredMessage> readableIn(String queue) {
+        return new MessageTest(queue);
+    }
+
+    private boolean mayReadAll(ResourceType type, String topic) {
+        // The topic's name stands for any name. It also fails a rule that leaves out "amq.".
+        return denied(type).isEmpty()
+                && (allowed(ResourceType.TOPIC, topic)
+                        || security.granted(
+                                user,
+                                host,
+                                Operation.READ,
+                                type,
+                                topic,
+                                TopicDenials::coversAllTopics));
+    }
+
+    /** Returns true if the user may read the owner's messages, which are stored at the address. */
+    private boolean mayRead(Origin owner, String address) {
+        boolean isQueue = owner.exchange().equals(Exchange.DEFAULT);
+        ResourceType type = isQueue ? ResourceType.QUEUE : ResourceType.EXCHANGE;
+        String name = isQueue ? owner.routingKey() : owner.exchange();
+        if (isDenied(type, name) || isDenied(ResourceType.TOPIC, address)) {
+            return false;
+        }
+        return allowed(ResourceType.TOPIC, address)
+                || (allowed(type, name) && (isQueue || hasTopicPermission(owner)));
+    }
+
+    private boolean hasTopicPermission(Origin owner) {
+        return virtualHost
+                .topicPermissions()
+                .allow(user.name(), owner.exchange(), Operation.READ, owner.routingKey());
+    }
+
+    private boolean allowed(ResourceType type, String name) {
+        return security.allowed(user, host, Operation.READ, type, name);
+    }
+
+    private boolean isDenied(ResourceType type, String name) {
+        return denied(type).filter(test -> test.test(name)).isPresent();
+    }
+
+    private Optional<Predicate<String>> denied(ResourceType type) {
+        long version = security.version();
+        if (version != denialsVersion) {
+            denialsVersion = version;
+            denials.clear();
+        }
+        return denials.computeIfAbsent(
+                type,
+                _ ->
+                        Optional.ofNullable(
+                                security.denials(user, host, Operation.READ, type, _ -> true)));
+    }
+
+    private @Nullable Origin ownerOf(String address) {
+        return Addresses.owner(address, name -> virtualHost.table().exchange(name) != null);
+    }
+
+    private List<Binding> tapsOf(String queue) {
+        return virtualHost.table().bindingsTo(queue).stream().filter(Binding::isTap).toList();
+    }
+
+    private static String topicOf(Binding tap) {
+        return Addresses.shared(Words.of(tap.routingKey()).subList(0, 1));
+    }
+
+    private static boolean isWildcard(String word) {
+        return word.equals("*") || word.equals("#");
+    }
+
+    /** Tests the messages of one queue. */
+    private final class MessageTest implements Predicate<StoredMessage> {
+        private final String queue;
+        private @Nullable OutboundMapping mapping;
+        private List<String> tappedTopics = List.of();
+        private long tableVersion = -1;
+
+        MessageTest(String queue) {
+            this.queue = queue;
+        }
+
+        @Override
+        public boolean test(StoredMessage message) {
+            return !virtualHost.table().hasTaps()
+                    || (allowsAddress(message) && allowsFormerQueues(message));
+        }
+
+        private boolean allowsAddress(StoredMessage message) {
+            long version = virtualHost.table().version();
+            if (version != tableVersion) {
+                tableVersion = version;
+                tappedTopics = tapsOf(queue).stream().map(TapRights::topicOf).toList();
+            }
+            if (tappedTopics.isEmpty()) {
+                return true;
+            }
+            String address = message.address().toString();
+            Origin owner =
+                    tappedTopics.contains(Addresses.topicOfShared(address))
+                            ? ownerOf(address)
+                            : null;
+            return owner == null || mayRead(owner, address) || arrivesWithoutTap(owner);
+        }
+
+        /** Returns true for the queue's own address, and for those of its ordinary bindings. */
+        private boolean arrivesWithoutTap(Origin owner) {
+            return virtualHost
+                    .table()
+                    .route(owner.exchange(), owner.routingKey(), List.of(), BasicProperties.NONE)
+                    .byFilter()
+                    .contains(queue);
+        }
+
+        /** A dead letter has lost its address, so it needs the right to every tap on its way. */
+        private boolean allowsFormerQueues(StoredMessage message) {
+            if (mapping == null) {
+                mapping = new OutboundMapping();
+            }
+            for (String former : DeadLetter.formerQueues(mapping, message)) {
+                if (!tapsOf(former).stream().allMatch(TapRights.this::allow)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}

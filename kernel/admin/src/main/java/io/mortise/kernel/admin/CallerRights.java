@@ -117,15 +117,21 @@ public final class CallerRights {
         }
     }
 
-    /** Like {@link #require}, for reading every message of a topic. */
-    public void requireWholeTopic(TenantId tenant, String topic) {
-        require(tenant, Operation.READ, ResourceType.TOPIC, topic);
+    /** Like {@link #require}, for reading or writing every address of a topic. */
+    public void requireWholeTopic(TenantId tenant, Operation operation, String topic) {
+        require(tenant, operation, ResourceType.TOPIC, topic);
         Principal principal = in(tenant);
-        if (principal == null || security.deniesPartOf(principal, caller.host(), topic)) {
+        if (principal == null
+                || security.deniesPartOf(principal, caller.host(), operation, topic)) {
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,
-                    "user '%s' may not read every message of topic '%s' (mortise acl list)"
-                            .formatted(caller.principal().name(), topic));
+                    "user '%s' may not %s of topic '%s' (mortise acl list)"
+                            .formatted(
+                                    caller.principal().name(),
+                                    operation == Operation.READ
+                                            ? "read every message"
+                                            : "write to every address",
+                                    topic));
         }
     }
 

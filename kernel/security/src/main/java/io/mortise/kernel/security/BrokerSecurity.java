@@ -333,18 +333,19 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     }
 
     /**
-     * Returns true if a user who may read a topic as a whole is denied some of its addresses, or
-     * the copies in it. Scans all rules.
+     * Returns true if a user who may read or write a topic as a whole is denied some of its
+     * addresses, or reading the copies in it. Scans all rules.
      */
-    public boolean deniesPartOf(Principal user, String host, String topic) {
+    public boolean deniesPartOf(Principal user, String host, Operation operation, String topic) {
         MetadataImage image = metadata.image();
         return !user.isBroker()
-                && (withholdsCopies(user, host, topic)
+                && ((operation == Operation.READ && withholdsCopies(user, host, topic))
                         || TopicPrefixRules.denyPartOf(
                                 image.rules().values(),
                                 user,
                                 Membership.groups(image, user),
                                 host,
+                                operation,
                                 topic));
     }
 

@@ -28,6 +28,20 @@ final class TopicPrefixRules {
     private static final Pattern LITERAL_START =
             Pattern.compile("\\^((?:(?:[\\w/-]|\\\\[.$/-])(?![?*{])){0,255})");
 
+    /** An expression that matches one name. */
+    private static final Pattern ONE_NAME = Pattern.compile(LITERAL_START.pattern() + "\\$");
+
+    /** An expression that matches all names with one prefix. */
+    private static final Pattern ONE_PREFIX =
+            Pattern.compile(LITERAL_START.pattern() + "(?:\\.\\*)?");
+
+    /**
+     * The denial that the AMQP plugin stores for a topic permission of {@code amq.topic}. The group
+     * is the expression of the addresses that remain allowed.
+     */
+    private static final Pattern TOPIC_PERMISSION =
+            Pattern.compile(Pattern.quote("^(?!amq\\.)(?!(?s:.*)(?:") + "(.*)\\)\\)");
+
     private TopicPrefixRules() {}
 
     static boolean allow(
@@ -38,8 +52,9 @@ final class TopicPrefixRules {
             Operation operation,
             String prefix) {
         int bit = Operations.bit(operation);
-        boolean readsCatchAll =
-                operation == Operation.READ && CatchAllTopic.NAME.startsWith(prefix);
+        boolean reachesCatchAll =
+                (operation == Operation.READ || operation == Operation.WRITE)
+                        && CatchAllTopic.NAME.startsWith(prefix);
         boolean allowed = false;
         for (AccessRule stored : rules) {
             AccessRule rule =
@@ -54,19 +69,20 @@ final class TopicPrefixRules {
                         (Operations.allowed(rule.operation()) & bit) != 0
                                 && matchesAll(rule, prefix);
             } else if ((Operations.denied(rule.operation()) & bit) != 0
-                    && (mayMatch(rule, prefix) || (readsCatchAll && mayMatchInCatchAll(rule)))) {
+                    && (mayMatch(rule, prefix) || (reachesCatchAll && mayMatchInCatchAll(rule)))) {
                 return false;
             }
         }
         return allowed;
     }
 
-    /** Returns true if a rule denies reading an address that a topic can hold. */
+    /** Returns true if a rule denies the operation on an address that a topic can hold. */
     static boolean denyPartOf(
             Iterable<AccessRule> rules,
             Principal principal,
             List<String> groups,
             String host,
+            Operation operation,
             String topic) {
         for (AccessRule stored : rules) {
             AccessRule rule =
@@ -75,8 +91,9 @@ final class TopicPrefixRules {
                             : null;
             if (rule != null
                     && rule.effect() == Effect.DENY
-                    && (Operations.denied(rule.operation()) & Operations.bit(Operation.READ)) != 0
-                    && mayMatchBelow(rule, topic)) {
+                    && (Operations.denied(rule.operation()) & Operations.bit(operation)) != 0
+                    && mayMatchBelow(
+                            stored.patternType() == PatternType.REGEX ? stored : rule, topic)) {
                 return true;
             }
         }
@@ -91,14 +108,33 @@ final class TopicPrefixRules {
         if (rule.patternType() != PatternType.REGEX) {
             return mayMatch(rule, below);
         }
-        String start = literalStart(rule.pattern());
-        return !rule.pattern().isEmpty() && (below.startsWith(start) || start.startsWith(below));
+        String regex = rule.pattern();
+        if (regex.isEmpty() || exempts(regex, below)) {
+            return false;
+        }
+        String start = literalStart(regex);
+        return start.startsWith(below)
+                || (below.startsWith(start) && !ONE_NAME.matcher(regex).matches());
+    }
+
+    /** Returns true if a denial stands for a topic permission that allows all with the prefix. */
+    private static boolean exempts(String regex, String prefix) {
+        Matcher permission = TOPIC_PERMISSION.matcher(regex);
+        if (!permission.matches()) {
+            return false;
+        }
+        String allowed = permission.group(1);
+        return ANY_REGEX.contains(allowed)
+                || (ONE_PREFIX.matcher(allowed).matches()
+                        && prefix.startsWith(literalStart(allowed)));
     }
 
     private static boolean mayMatchInCatchAll(AccessRule rule) {
         String pattern = rule.pattern();
         boolean regex = rule.patternType() == PatternType.REGEX;
-        return !pattern.isEmpty() && CatchAllTopic.mayHold(regex ? literalStart(pattern) : pattern);
+        return !pattern.isEmpty()
+                && !(regex && exempts(pattern, ""))
+                && CatchAllTopic.mayHold(regex ? literalStart(pattern) : pattern);
     }
 
     /** Returns a text, possibly empty, with which every match of an expression begins. */

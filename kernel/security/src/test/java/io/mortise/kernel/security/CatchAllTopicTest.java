@@ -74,8 +74,8 @@ final class CatchAllTopicTest extends SecurityFixture {
         rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
         rule(Effect.DENY, "User:ann", type, pattern, Operation.READ);
 
-        assertThat(security.deniesPartOf(ANN, "::1", "mqtt")).isEqualTo(found);
-        assertThat(security.deniesPartOf(BOB, "::1", "mqtt")).isFalse();
+        assertThat(security.deniesPartOf(ANN, "::1", Operation.READ, "mqtt")).isEqualTo(found);
+        assertThat(security.deniesPartOf(BOB, "::1", Operation.READ, "mqtt")).isFalse();
         if (found) {
             assertThat(security.allowedOnTopics(ANN, "::1", Operation.READ, "mq")).isFalse();
         }

@@ -67,6 +67,28 @@ final class CopyRulesTest extends SecurityFixture {
 
     @ParameterizedTest
     @CsvSource({
+        "FILTER, payroll/+/set, true",
+        "FILTER, payroll2/+/set, false",
+        "REGEX, /set$, true",
+        "REGEX, ^pay$, false",
+        "REGEX, ^payroll/set$, true",
+        "REGEX, ^payroll/{user}/set, true",
+        "REGEX, ^plant/{user}/set, false",
+        // AMQP's topic permissions, which deny all but the innermost expression.
+        "REGEX, ^(?!amq\\.)(?!(?s:.*)(?:.*)), false",
+        "REGEX, ^(?!amq\\.)(?!(?s:.*)(?:^pay.*)), false",
+        "REGEX, ^(?!amq\\.)(?!(?s:.*)(?:^payroll$)), true",
+        "REGEX, ^(?!amq\\.)(?!(?s:.*)(?:^payroll/may)), true"
+    })
+    void findsTheDenialsToWriteAPartOfATopic(PatternType type, String pattern, boolean found) {
+        rule(Effect.DENY, "User:ann", type, pattern, Operation.WRITE);
+
+        assertThat(security.deniesPartOf(ANN, "::1", Operation.WRITE, "payroll")).isEqualTo(found);
+        assertThat(security.deniesPartOf(ANN, "::1", Operation.READ, "payroll")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "LITERAL, payroll/may, true",
         "LITERAL, payroll2/may, false",
         "FILTER, +/secret, true",
@@ -80,7 +102,7 @@ final class CopyRulesTest extends SecurityFixture {
     void findsTheDenialsOfAPartOfATopic(PatternType type, String pattern, boolean found) {
         rule(Effect.DENY, "User:ann", type, pattern, Operation.READ);
 
-        assertThat(security.deniesPartOf(ANN, "::1", "payroll")).isEqualTo(found);
-        assertThat(security.deniesPartOf(BOB, "::1", "payroll")).isFalse();
+        assertThat(security.deniesPartOf(ANN, "::1", Operation.READ, "payroll")).isEqualTo(found);
+        assertThat(security.deniesPartOf(BOB, "::1", Operation.READ, "payroll")).isFalse();
     }
 }

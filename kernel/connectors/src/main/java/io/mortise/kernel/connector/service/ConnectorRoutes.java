@@ -130,7 +130,8 @@ final class ConnectorRoutes {
 
     /**
      * Checks that the caller is authorized for every topic that the connector reads or writes,
-     * because the connector acts on the caller's behalf.
+     * because the connector acts on the caller's behalf. A record's key is part of its address and
+     * can have any value, so no part of these topics may be denied.
      */
     private void judgeTopics(AdminCall call, ConnectorDefinition connector) {
         CallerRights rights = call.rights();
@@ -141,21 +142,19 @@ final class ConnectorRoutes {
             if (topic.endsWith(ALL_TOPICS)) {
                 rights.requireOnTopics(
                         connector.tenant(), operation, topic.substring(0, topic.length() - 1));
-            } else if (source) {
-                rights.require(connector.tenant(), operation, ResourceType.TOPIC, topic);
             } else {
-                rights.requireWholeTopic(connector.tenant(), topic);
+                rights.requireWholeTopic(connector.tenant(), operation, topic);
             }
         }
         for (String table : connectors.catalog().tables(connector)) {
-            rights.requireWholeTopic(connector.tenant(), table);
+            rights.requireWholeTopic(connector.tenant(), Operation.READ, table);
         }
         for (String output : connectors.catalog().outputs(connector)) {
-            rights.require(connector.tenant(), Operation.WRITE, ResourceType.TOPIC, output);
+            rights.requireWholeTopic(connector.tenant(), Operation.WRITE, output);
         }
         String letters = ConnectorRuntime.deadLetterTopic(connector);
         if (letters != null) {
-            rights.require(connector.tenant(), Operation.WRITE, ResourceType.TOPIC, letters);
+            rights.requireWholeTopic(connector.tenant(), Operation.WRITE, letters);
         }
     }
 

@@ -115,7 +115,7 @@ export function Connector({ name, tab }: { name: string; tab?: string }) {
 
 type Props = { connector: ConnectorRow };
 
-function Actions({ connector: { name, paused, settings } }: Props) {
+function Actions({ connector: { name, tenant, paused, settings } }: Props) {
   const post = (action: string, done: string) => () =>
     attempt(() => change("POST", path`/connectors/${name}/${action}`), done);
   const test = async () => {
@@ -133,7 +133,7 @@ function Actions({ connector: { name, paused, settings } }: Props) {
         stops and is deleted with its settings. What it wrote stays.
       </>,
       async () => {
-        await change("DELETE", path`/connectors/${name}`);
+        await change("DELETE", path`/connectors/${name}`, undefined, { tenant });
         go("connectors");
         return `Deleted connector ${name}`;
       },
@@ -252,7 +252,7 @@ function Settings({ connector }: Props) {
   );
 }
 
-function Positions({ connector: { name, paused } }: Props) {
+function Positions({ connector: { name, tenant, paused } }: Props) {
   const resource = path`/connectors/${name}/positions`;
   const movable = paused && actsAs("operator");
   const reset = () =>
@@ -266,7 +266,7 @@ function Positions({ connector: { name, paused } }: Props) {
         is resumed, it carries everything again from the start.
       </>,
       async () => {
-        await change("DELETE", resource);
+        await change("DELETE", resource, undefined, { tenant });
         return "Reset the positions";
       },
     );

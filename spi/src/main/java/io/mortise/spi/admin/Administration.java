@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -29,6 +30,15 @@ public interface Administration {
      * fails; errors are reported in the response.
      */
     CompletionStage<Response> handle(Caller caller, Request request);
+
+    /**
+     * Returns the sorted names of the query parameters that the request's route does not declare,
+     * so that the client can be warned. Does not block if {@link #handle} has answered the request
+     * with status 200.
+     */
+    default List<String> ignoredParameters(Request request) {
+        return List.of();
+    }
 
     /**
      * Returns true if the given token is the admin token, whose bearer acts as {@link
@@ -219,22 +229,18 @@ public interface Administration {
     record Health(
             boolean live,
             boolean ready,
-            java.util.List<String> waitingFor,
-            java.util.List<String> degraded,
-            java.util.List<Alarm> alarms,
-            java.util.List<String> failedPlugins) {
+            List<String> waitingFor,
+            List<String> degraded,
+            List<Alarm> alarms,
+            List<String> failedPlugins) {
         /** Creates a health report without named alarms or failed plugins. */
-        public Health(
-                boolean live,
-                boolean ready,
-                java.util.List<String> waitingFor,
-                java.util.List<String> degraded) {
-            this(live, ready, waitingFor, degraded, java.util.List.of(), java.util.List.of());
+        public Health(boolean live, boolean ready, List<String> waitingFor, List<String> degraded) {
+            this(live, ready, waitingFor, degraded, List.of(), List.of());
         }
 
         /** Creates the health report of a broker that is not degraded. */
-        public Health(boolean live, boolean ready, java.util.List<String> waitingFor) {
-            this(live, ready, waitingFor, java.util.List.of());
+        public Health(boolean live, boolean ready, List<String> waitingFor) {
+            this(live, ready, waitingFor, List.of());
         }
     }
 }

@@ -5,7 +5,7 @@
  * of resources.
  */
 @NullMarked
-@Version("0.1.5")
+@Version("0.1.6")
 @Export
 package io.mortise.spi.admin;
 

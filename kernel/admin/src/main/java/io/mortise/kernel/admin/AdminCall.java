@@ -79,6 +79,21 @@ public final class AdminCall {
         }
     }
 
+    /**
+     * Refuses the request if its query names another tenant than that of a resource whose name is
+     * unique in the whole broker.
+     *
+     * @param resource describes the resource in the refusal
+     */
+    public void refuseOtherTenant(TenantId owner, String resource) {
+        String named = request.query().get("tenant");
+        if (named != null && !named.equals(owner.name())) {
+            throw invalid(
+                    "%s belongs to tenant '%s', not to '%s'; nothing was changed"
+                            .formatted(resource, owner.name(), named));
+        }
+    }
+
     /** Refuses the request unless the caller may perform the operation in the request's tenant. */
     public void require(Operation operation, ResourceType type, String name) {
         rights.require(tenant(), operation, type, name);
@@ -145,7 +160,7 @@ public final class AdminCall {
         return new Query(request.query());
     }
 
-    /** Returns the query unchecked, for routes that have always ignored unknown parameters. */
+    /** Returns the query, for routes that accept {@link UndeclaredParameters}. */
     public Query anyQuery() {
         return new Query(request.query());
     }

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  */
 public final class AdminRouter implements Administration {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRouter.class);
-    private static final String ROOT = "/api/v1";
+    static final String ROOT = "/api/v1";
     private static final int MAX_AT_ONCE = 64;
 
     /**
@@ -129,7 +129,7 @@ public final class AdminRouter implements Administration {
 
     @Override
     public CompletionStage<Response> handle(Caller caller, Request request) {
-        if (request.method().equals("GET") && request.path().equals(ROOT + "/health")) {
+        if (asksForHealth(request)) {
             // It never blocks, and must answer while other requests occupy every slot and thread.
             return CompletableFuture.completedFuture(AdminJson.ok(healthFor(rights(caller))));
         }
@@ -158,6 +158,18 @@ public final class AdminRouter implements Administration {
                     });
         }
         return answer;
+    }
+
+    private static boolean asksForHealth(Request request) {
+        return request.method().equals("GET") && request.path().equals(ROOT + "/health");
+    }
+
+    @Override
+    public List<String> ignoredParameters(Request request) {
+        // The health has no parameters, and its response must not wait for the OpenAPI document.
+        return asksForHealth(request)
+                ? request.query().keySet().stream().sorted().toList()
+                : UndeclaredParameters.of(request);
     }
 
     @Override
@@ -256,6 +268,7 @@ public final class AdminRouter implements Administration {
             throws Exception {
         for (AdminResource resource : resources) {
             if (resource.owns(request.path())) {
+                UndeclaredParameters.check(request);
                 return resource.handle(rights, request);
             }
         }
@@ -269,6 +282,7 @@ public final class AdminRouter implements Administration {
                     rights.requireNotForeign(call.tenant());
                 }
                 route.right.check(call);
+                UndeclaredParameters.check(request);
                 return AdminJson.ok(route.handler.handle(call));
             }
             known |= variables != null;
@@ -280,7 +294,8 @@ public final class AdminRouter implements Administration {
                         : "there is nothing at " + request.path());
     }
 
-    private static @Nullable Map<String, String> match(String[] pattern, String[] path) {
+    /** Returns the variables of a path, or null if it does not match the pattern. */
+    static @Nullable Map<String, String> match(String[] pattern, String[] path) {
         if (pattern.length != path.length) {
             return null;
         }

@@ -16,6 +16,7 @@ import io.mortise.spi.security.Operation;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -87,6 +88,14 @@ public final class PassiveAdminApi implements Administration {
                 request.method().equals("GET") && request.path().equals("/api/v1/cluster");
         Response refused = cluster ? refusal(caller) : notActive();
         return refused == null ? node.describeCluster() : completedFuture(refused);
+    }
+
+    @Override
+    public List<String> ignoredParameters(Request request) {
+        // The only other request that succeeds here is GET /cluster, which has no parameters.
+        return request.path().equals(ProfileRoutes.PATH)
+                ? profiling.ignoredParameters(request)
+                : request.query().keySet().stream().sorted().toList();
     }
 
     @Override

@@ -459,6 +459,7 @@ public final class SecurityRoutes {
             throw new RefusedException(Reason.UNKNOWN_RESOURCE, "there is no rule '" + id + "'");
         }
         call.rights().require(rule.tenant(), Operation.ALTER, ResourceType.USER, user(rule));
+        call.refuseOtherTenant(rule.tenant(), "rule '" + id + "'");
         rules.remove(id).toCompletableFuture().join();
         return withWarning(new LinkedHashMap<>(), warnings.ruleRemoved(id));
     }

@@ -1462,6 +1462,7 @@ paths:
       tags: [connectors]
       summary: Delete a connector
       description: Needs `delete` on the connector.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
@@ -1584,6 +1585,7 @@ paths:
       tags: [connectors]
       summary: Reset all positions of a paused connector to the start
       description: Needs `alter` on the connector.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
         default: {$ref: '#/components/responses/Refused'}
@@ -2099,6 +2101,7 @@ paths:
       tags: [access]
       summary: Remove a rule
       description: Needs `alter` on the user to whom the rule applies.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       responses:
         '200': {$ref: '#/components/responses/AccessRemoved'}
         default: {$ref: '#/components/responses/Refused'}
@@ -2796,6 +2799,7 @@ components:
     basic: {type: http, scheme: basic}
   parameters:
     tenant: {name: tenant, in: query, schema: {type: string}, description: 'If omitted, the tenant of the caller'}
+    owningTenant: {name: tenant, in: query, schema: {type: string}, description: 'If given, the request is refused unless the resource belongs to this tenant'}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}, description: Maximum number of rows per page}
     after: {name: after, in: query, schema: {type: string}, description: The `next` value of the previous page}
     search: {name: search, in: query, schema: {type: string}, description: A case-insensitive substring of the name}

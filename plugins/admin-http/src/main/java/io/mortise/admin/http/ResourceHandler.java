@@ -116,11 +116,22 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         } else if (EventStream.wanted(request)) {
             EventStream.open(context, callers, streams, unsent, request, forwarded(request, uri));
         } else {
-            send(
-                    context,
-                    request,
-                    administration.handle(who, forwarded(request, uri)).thenApply(Responses::of));
+            send(context, request, handle(who, forwarded(request, uri)));
         }
+    }
+
+    private CompletionStage<FullHttpResponse> handle(Caller who, Administration.Request request) {
+        return administration
+                .handle(who, request)
+                .thenApply(
+                        answer -> {
+                            FullHttpResponse response = Responses.of(answer);
+                            if (response.status().equals(HttpResponseStatus.OK)) {
+                                Responses.warnOfIgnored(
+                                        response, administration.ignoredParameters(request));
+                            }
+                            return response;
+                        });
     }
 
     private CompletionStage<FullHttpResponse> handlePublic(FullHttpRequest request, String path) {

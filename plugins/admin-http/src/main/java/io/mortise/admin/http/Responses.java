@@ -16,12 +16,17 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Creates and sends HTTP responses. */
 final class Responses {
     static final String JSON = "application/json; charset=utf-8";
     static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+
+    private static final int MAX_WARNINGS = 10;
+    private static final int MAX_WARNED_NAME_LENGTH = 64;
 
     private Responses() {}
 
@@ -80,6 +85,21 @@ final class Responses {
     /** Converts a response of the kernel to HTTP. */
     static FullHttpResponse of(Administration.Response answer) {
         return of(HttpResponseStatus.valueOf(answer.status()), JSON, answer.body());
+    }
+
+    /**
+     * Adds a Warning header (RFC 7234, section 5.5) for each of the first ignored query parameters.
+     * The names are the client's text, so they are percent-encoded and shortened.
+     */
+    static void warnOfIgnored(FullHttpResponse response, List<String> parameters) {
+        for (String name : parameters.subList(0, Math.min(parameters.size(), MAX_WARNINGS))) {
+            String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
+            String shown = encoded.substring(0, Math.min(encoded.length(), MAX_WARNED_NAME_LENGTH));
+            response.headers()
+                    .add(
+                            HttpHeaderNames.WARNING,
+                            "299 - \"unknown parameter '" + shown + "' was ignored\"");
+        }
     }
 
     /** Sends a response, and then closes the connection unless {@code keepAlive} is true. */

@@ -105,6 +105,11 @@ final class ConnectorRoutes {
         };
     }
 
+    private void requireNamedTenant(AdminCall call) {
+        String name = call.variable("name");
+        call.refuseOtherTenant(existing(name).tenant(), "connector '" + name + "'");
+    }
+
     /** Limits a handler that waits for the connector named in the path. */
     private AdminHandler limited(Function<AdminCall, Object> handler) {
         return call -> requests.run(call.variable("name"), () -> handler.apply(call));
@@ -285,6 +290,7 @@ final class ConnectorRoutes {
     }
 
     private @Nullable Object remove(AdminCall call) {
+        requireNamedTenant(call);
         connectors.remove(call.variable("name")).toCompletableFuture().join();
         return null;
     }
@@ -327,6 +333,7 @@ final class ConnectorRoutes {
 
     private Object reset(AdminCall call) {
         String name = call.variable("name");
+        requireNamedTenant(call);
         connectors.reset(name);
         return positions(name);
     }

@@ -368,6 +368,8 @@ public final class ActiveMessages extends MessageSource {
             forget(offset);
             backlog.addDeadLetter(offset, reason);
         } else {
+            queue().counters().dropped(reason);
+            queue().executor().drops().add(queue().spec().name(), reason);
             done(offset);
         }
     }

@@ -33,6 +33,7 @@ public final class QueueCounters implements AutoCloseable {
     public final LongAdder recoveryBytes = new LongAdder();
 
     private final Map<DeathReason, Counter> dead = new EnumMap<>(DeathReason.class);
+    private final Map<DeathReason, Counter> dropped = new EnumMap<>(DeathReason.class);
     private final LongAdder readyNow = new LongAdder();
     private final LongAdder delayedNow = new LongAdder();
     private final LongAdder deadNow = new LongAdder();
@@ -63,6 +64,14 @@ public final class QueueCounters implements AutoCloseable {
                     metrics.counter(
                             "mortise_queue_dead_messages_total",
                             "Messages that left their queue without being acknowledged",
+                            "reason",
+                            reason.name().toLowerCase(Locale.ROOT)));
+            dropped.put(
+                    reason,
+                    metrics.counter(
+                            "mortise_queue_dropped_messages_total",
+                            "Dead messages that were discarded, because their queue has no dead"
+                                    + " letter target",
                             "reason",
                             reason.name().toLowerCase(Locale.ROOT)));
         }
@@ -97,6 +106,11 @@ public final class QueueCounters implements AutoCloseable {
     /** Counts a message that left its queue unacknowledged. */
     public void died(DeathReason reason) {
         dead.get(reason).add(1);
+    }
+
+    /** Counts a message that has {@linkplain #died died} and is not kept as a dead letter. */
+    public void dropped(DeathReason reason) {
+        dropped.get(reason).add(1);
     }
 
     void delayed(long more) {

@@ -71,6 +71,7 @@ public final class QueueExecutor {
     private final Map<StateLog.Shard<QueueRecord>, IdleCheckpoint> idleCheckpoints =
             new ConcurrentHashMap<>();
     private final QueueCounters counters;
+    private final DropLog drops;
     private final Consumer<String> freed;
     private final long startMillis;
 
@@ -94,6 +95,7 @@ public final class QueueExecutor {
         this.tenant = tenant;
         this.log = log;
         this.counters = counters;
+        this.drops = new DropLog(tenant, this::later);
         this.freed = freed;
         this.startMillis = services.clock().wallMillis();
         this.turn =
@@ -138,6 +140,10 @@ public final class QueueExecutor {
     /** Returns the metrics shared by all queues. */
     public QueueCounters counters() {
         return counters;
+    }
+
+    public DropLog drops() {
+        return drops;
     }
 
     /** Makes the name of a deleted queue available again. */

@@ -144,7 +144,7 @@ final class DeadLetters {
                         ? VirtualHost.DEFAULT_EXCHANGE
                         : host.table().exchange(name);
         if (exchange == null) {
-            then.accept(!target.untilRouted());
+            finishUnrouted(name, !target.untilRouted(), then);
             return;
         }
         BasicProperties properties = letter.properties();
@@ -173,7 +173,7 @@ final class DeadLetters {
         host.histories().remember(host.table(), targets, name, key, properties, payload);
         int count = targets.count();
         if (count == 0) {
-            then.accept(!target.untilRouted() || !cycling.isEmpty());
+            finishUnrouted(name, !target.untilRouted() || !cycling.isEmpty(), then);
             return;
         }
         int[] missing = {count};
@@ -191,6 +191,13 @@ final class DeadLetters {
                     }
                 });
         published.add(1);
+    }
+
+    private void finishUnrouted(String exchange, boolean dropped, Consumer<Boolean> then) {
+        if (dropped) {
+            host.warnings().deadLetterDropped(exchange);
+        }
+        then.accept(dropped);
     }
 
     private void warnOfReservedKey() {

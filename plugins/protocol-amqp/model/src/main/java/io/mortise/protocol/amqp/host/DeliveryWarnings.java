@@ -95,6 +95,13 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    void deadLetterDropped(String exchange) {
+        warn(
+                "Dead letters for exchange '{}' in vhost '{}' are dropped, because it does not"
+                    + " exist or routes them to no queue, or only in a cycle. Bind a queue to it",
+                exchange);
+    }
+
     void deadLetterRepeated(String queue) {
         warn(
                 "Queue '{}' in vhost '{}' forwards a dead letter from before the last start. If the"

@@ -120,6 +120,23 @@ public interface QueueConsumer {
     }
 
     /**
+     * Returns a message to its original position for the other consumers. This consumer is not
+     * offered it again, and continues with the messages behind it. The exclusion ends when the
+     * message leaves the queue or this consumer closes.
+     *
+     * <p>A consumer of {@link Queue#consumeReadable} or {@link Queue#consumeSelected} can exclude
+     * 10 000 messages at a time, unless its queue is ordered by key or reads a whole topic. Other
+     * consumers can exclude none.
+     *
+     * @param failed true to count the attempt like {@link #fail}, false to return the message like
+     *     {@link #giveBack}
+     * @return false if the consumer cannot exclude another message, which then remains unsettled
+     */
+    default boolean exclude(long tag, boolean failed) {
+        return false;
+    }
+
+    /**
      * Returns a stage that completes on the consumer's event loop once the consumer has been
      * offered all ready messages that it selects and has capacity for. That includes each message
      * whose publish or commit had completed before this call. The stage also completes if the

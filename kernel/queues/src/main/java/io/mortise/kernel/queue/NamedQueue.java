@@ -239,6 +239,9 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
             Consumer<AttachedConsumer> attach) {
         var end = new ConsumerEndpoint(consumer, listener);
         var attached = new AttachedConsumer(state(), false, end, readable::test, null);
+        if (state().isFifo()) {
+            attached.allowExclusions(Scans::exclude);
+        }
         // A consumer without credit attaches with a prefetch of 1 in order to be counted, and then
         // lowers it.
         boolean defersStart = consumer.prefetch() == 1;

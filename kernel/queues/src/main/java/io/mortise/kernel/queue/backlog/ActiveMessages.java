@@ -494,7 +494,7 @@ public final class ActiveMessages extends MessageSource {
         return messageAttributes == null
                 && order == null
                 && !inFlight.hasHistory()
-                && !dispatcher().scans().hasBrowsers();
+                && !dispatcher().scans().tracksMessages();
     }
 
     @Override

@@ -3,7 +3,6 @@
 package io.mortise.kernel.queue.core;
 
 import io.mortise.kernel.delivery.message.RecordView;
-import io.mortise.kernel.queue.offset.Offsets;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.StoredMessage;
@@ -11,8 +10,6 @@ import io.mortise.spi.runtime.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -34,7 +31,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
      * The messages that were sent and are still in the queue. The scan finds them again if a
      * consumer returns them.
      */
-    private final Map<MessageSource, Offsets> shown = new HashMap<>();
+    private final MessageSet shown = new MessageSet();
 
     /** The locations of the messages in the current batch. */
     private final UnsettledMessages inBatch = new UnsettledMessages();
@@ -85,8 +82,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
 
     @Override
     public boolean selects(MessageSource source, RecordView record) {
-        Offsets offsets = shown.get(source);
-        return (offsets == null || !offsets.contains(record.offset()))
+        return !shown.contains(source, record.offset())
                 && !source.isExpired(record)
                 && selects.test(record);
     }
@@ -103,7 +99,7 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
         line.source().addTo(openBatch(), record.copy(), record.offset());
         lastTag++;
         inBatch.add(lastTag, line.source(), record.offset());
-        markShown(line.source(), record.offset());
+        shown.add(line.source(), record.offset());
         return true;
     }
 
@@ -123,26 +119,14 @@ public final class AttachedBrowser extends Attachment implements Scan.Receiver {
         }
     }
 
-    private void markShown(MessageSource source, long offset) {
-        shown.computeIfAbsent(source, _ -> new Offsets()).add(offset);
-    }
-
-    /** Removes a message from those that were shown, and returns true if it was among them. */
-    boolean forget(MessageSource source, long offset) {
-        Offsets offsets = shown.get(source);
-        if (offsets == null || !offsets.remove(offset)) {
-            return false;
-        }
-        if (offsets.isEmpty()) {
-            shown.remove(source);
-        }
-        return true;
+    /** Removes a message from those that were shown. */
+    void forget(MessageSource source, long offset) {
+        shown.remove(source, offset);
     }
 
     /** See {@link Scans#moved}. */
     void moved(MessageSource from, long offset, MessageSource to, long there) {
-        if (forget(from, offset)) {
-            markShown(to, there);
+        if (shown.move(from, offset, to, there)) {
             inBatch.move(from, offset, to, there);
         }
     }

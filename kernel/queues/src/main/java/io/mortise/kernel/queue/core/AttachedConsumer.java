@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.queue.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.offset.Timed;
@@ -66,8 +68,11 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     private boolean closed;
     private boolean awaitsStart;
 
-    /** Null unless the consumer has a selector. */
+    /** Null unless the consumer has a selector or has excluded a message. */
     private @Nullable SelectorGroup selection;
+
+    /** Null if the consumer cannot exclude messages. */
+    private @Nullable Excluder excluder;
 
     /**
      * True if a message that only others may read has stopped the dispatch since the last request
@@ -145,8 +150,24 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         awaitsStart = true;
     }
 
+    /** Lets the consumer exclude messages. Call it before the consumer is attached. */
+    public void allowExclusions(Excluder excluder) {
+        this.excluder = excluder;
+        end.allowExclusions();
+    }
+
     @Nullable SelectorGroup selection() {
         return selection;
+    }
+
+    /** Moves this attached consumer to another group. */
+    void moveTo(SelectorGroup group) {
+        if (selection == null) {
+            dispatcher().consumers().beganSelecting();
+        } else {
+            selection.leave(this);
+        }
+        selection = group;
     }
 
     @Override
@@ -208,6 +229,8 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
             case RELEASE -> comeBack(unsettled.find(number), ReturnReason.RELEASED);
             case FAIL -> comeBack(unsettled.find(number), ReturnReason.FAILED);
             case GIVE_BACK -> comeBack(unsettled.find(number), ReturnReason.GIVEN_BACK);
+            case EXCLUDE -> exclude(unsettled.find(number), ReturnReason.GIVEN_BACK);
+            case EXCLUDE_FAILED -> exclude(unsettled.find(number), ReturnReason.FAILED);
             case REJECT -> reject(unsettled.find(number));
             case RENEW_FOR -> renewMillis = number;
             case RENEW -> renew(unsettled.find(number), renewMillis);
@@ -292,6 +315,15 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
             long offset = unsettled.offset(at);
             settle(at).requeue(offset, how);
         }
+    }
+
+    private void exclude(int at, ReturnReason how) {
+        if (at < 0) {
+            end.exclusionsEnded(1);
+            return;
+        }
+        requireNonNull(excluder).exclude(this, unsettled.source(at), unsettled.offset(at));
+        comeBack(at, how);
     }
 
     /** See {@link Consumers#moved}. */
@@ -526,6 +558,11 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         dropUnderWay();
         changeWithin(-1);
         end.execute(() -> end.end(reason));
+    }
+
+    /** Keeps an active message from being offered to a consumer again. */
+    public interface Excluder {
+        void exclude(AttachedConsumer consumer, MessageSource source, long offset);
     }
 
     /** The consumers that share a selector, as one of them sees the group. */

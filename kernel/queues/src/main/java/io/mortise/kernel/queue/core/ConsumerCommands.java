@@ -23,6 +23,10 @@ final class ConsumerCommands {
         FAIL,
         /** Requeues the message with the given tag without counting a return. */
         GIVE_BACK,
+        /** Like {@link #GIVE_BACK}, and the consumer does not get the message again. */
+        EXCLUDE,
+        /** Like {@link #FAIL}, and the consumer does not get the message again. */
+        EXCLUDE_FAILED,
         /** Rejects the message with the given tag. */
         REJECT,
         /**

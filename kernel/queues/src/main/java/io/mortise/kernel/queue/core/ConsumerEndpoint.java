@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
@@ -34,11 +35,16 @@ import java.util.function.BiConsumer;
  * the listener and forwards the consumer's commands to the queue.
  */
 public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, QueueDelivery {
+    private static final int MAX_EXCLUSIONS = 10_000;
+
     private final ConsumerSpec spec;
     private final QueueListener listener;
     private final ConsumerCommands commands = new ConsumerCommands();
 
     private final ConcurrentLinkedQueue<Reservation> reservations = new ConcurrentLinkedQueue<>();
+
+    /** The number of further messages that the consumer may exclude. */
+    private final AtomicInteger exclusionsLeft = new AtomicInteger();
 
     /** Messages that a transaction wants to acknowledge. */
     record Reservation(Collection<Long> tags, CompletableFuture<ReservedMessages> answer) {}
@@ -99,6 +105,15 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     /** Removes the next reservation. Called on the queue's executor once per reserve command. */
     Reservation nextReservation() {
         return reservations.remove();
+    }
+
+    void allowExclusions() {
+        exclusionsLeft.set(MAX_EXCLUSIONS);
+    }
+
+    /** Called when exclusions have ended, or were requested for unknown tags. Thread-safe. */
+    void exclusionsEnded(int count) {
+        exclusionsLeft.addAndGet(count);
     }
 
     ConsumerSpec spec() {
@@ -303,6 +318,18 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     @Override
     public void giveBack(long settled) {
         settle(ConsumerCommands.Kind.GIVE_BACK, settled);
+    }
+
+    @Override
+    public boolean exclude(long settled, boolean failed) {
+        if (exclusionsLeft.get() == 0) {
+            return false;
+        }
+        exclusionsLeft.decrementAndGet(); // Other threads only add to it.
+        settle(
+                failed ? ConsumerCommands.Kind.EXCLUDE_FAILED : ConsumerCommands.Kind.EXCLUDE,
+                settled);
+        return true;
     }
 
     @Override

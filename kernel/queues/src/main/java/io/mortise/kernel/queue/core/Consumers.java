@@ -43,7 +43,7 @@ public final class Consumers {
     /** The number of times that a consumer has accepted messages. */
     private long turns;
 
-    /** The number of consumers that have a selector. */
+    /** The number of consumers that have a selector or have excluded a message. */
     private int selecting;
 
     /** The single active consumer, or null if there is none. */
@@ -96,6 +96,11 @@ public final class Consumers {
             tellTurns();
         }
         changed(consumer);
+    }
+
+    /** Called when an attached consumer without a selector gets a scan of its own. */
+    void beganSelecting() {
+        selecting++;
     }
 
     private void tellTurns() {

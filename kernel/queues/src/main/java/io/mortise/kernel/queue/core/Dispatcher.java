@@ -147,6 +147,7 @@ public final class Dispatcher implements CatchUpRequests.Host {
 
     /** Removes a source whose partition the queue no longer reads. */
     public void forget(MessageSource source) {
+        scans.forgetAll(source);
         if (source.listed) {
             waiting.remove(source);
             source.collect(0, ReadyQueue::leaveMerge);
@@ -491,7 +492,8 @@ public final class Dispatcher implements CatchUpRequests.Host {
             return false;
         }
 
-        default boolean hasBrowsers() {
+        /** Returns true if {@link #forget} must be called for each message that leaves. */
+        default boolean tracksMessages() {
             return false;
         }
 
@@ -511,6 +513,9 @@ public final class Dispatcher implements CatchUpRequests.Host {
 
         /** Called when a message has left the active messages. */
         default void forget(MessageSource source, long offset) {}
+
+        /** Called when the queue no longer reads the partition of a source. */
+        default void forgetAll(MessageSource source) {}
 
         /** Called when an active message was copied to another offset. */
         default void moved(MessageSource from, long offset, MessageSource to, long there) {}

@@ -7,7 +7,9 @@ import io.mortise.spi.Refusal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,11 @@ public final class Scans implements Dispatcher.Scanner {
 
     private final List<AttachedBrowser> browsers = new ArrayList<>(0);
 
+    /**
+     * The messages that each consumer has excluded. It has an entry from its first exclusion on.
+     */
+    private final Map<AttachedConsumer, MessageSet> exclusions = new HashMap<>(0);
+
     private Scans(QueueState queue) {
         this.queue = queue;
     }
@@ -45,21 +52,21 @@ public final class Scans implements Dispatcher.Scanner {
 
     @Override
     public boolean isActive() {
-        return !selections.isEmpty() || hasBrowsers();
+        return !selections.isEmpty() || !browsers.isEmpty();
     }
 
     @Override
-    public boolean hasBrowsers() {
-        return !browsers.isEmpty();
+    public boolean tracksMessages() {
+        return !browsers.isEmpty() || !exclusions.isEmpty();
     }
 
     /** Attaches a consumer to the selection of its selector, which is created if necessary. */
     public void attach(CompiledSelector selector, AttachedConsumer consumer) {
         Selection selection =
                 Stream.concat(selections.stream(), unused.stream())
-                        .filter(it -> it.text().equals(selector.selector().text()))
+                        .filter(it -> it.isSharedFor(selector))
                         .findAny()
-                        .orElseGet(() -> new Selection(queue, selector));
+                        .orElseGet(() -> new Selection(queue, selector, null));
         if (!selections.contains(selection)) {
             unused.remove(selection);
             selections.add(selection);
@@ -68,10 +75,35 @@ public final class Scans implements Dispatcher.Scanner {
         consumer.attach(selection);
     }
 
-    /** Keeps the positions of a selection whose last member has left. */
-    void retire(Selection selection) {
+    /** Implements {@link AttachedConsumer.Excluder}. */
+    public static void exclude(AttachedConsumer consumer, MessageSource source, long offset) {
+        of(source.queue()).excludedBy(consumer).add(source, offset);
+    }
+
+    /** Returns a consumer's exclusions. The first call gives it a selection of its own. */
+    private MessageSet excludedBy(AttachedConsumer consumer) {
+        MessageSet excluded = exclusions.get(consumer);
+        if (excluded == null) {
+            excluded = new MessageSet();
+            CompiledSelector selector =
+                    consumer.selection() instanceof Selection shared ? shared.selector() : null;
+            var own = new Selection(queue, selector, excluded);
+            own.add(consumer);
+            consumer.moveTo(own);
+            selections.add(own);
+            exclusions.put(consumer, excluded);
+        }
+        return excluded;
+    }
+
+    /** Called when a selection's last member has left. A shared one keeps its positions. */
+    void retire(Selection selection, AttachedConsumer lastMember) {
         selection.scan().suspend();
         selections.remove(selection);
+        if (exclusions.remove(lastMember) != null) {
+            selection.scan().clear();
+            return;
+        }
         unused.add(selection);
         if (unused.size() > MAX_UNUSED) {
             unused.removeFirst().scan().clear();
@@ -122,11 +154,26 @@ public final class Scans implements Dispatcher.Scanner {
         for (int i = 0; i < browsers.size(); i++) {
             browsers.get(i).forget(source, offset);
         }
+        if (!exclusions.isEmpty()) {
+            for (Map.Entry<AttachedConsumer, MessageSet> each : exclusions.entrySet()) {
+                if (each.getValue().remove(source, offset)) {
+                    each.getKey().end().exclusionsEnded(1);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void forgetAll(MessageSource source) {
+        exclusions.forEach(
+                (consumer, excluded) ->
+                        consumer.end().exclusionsEnded((int) excluded.removeAll(source)));
     }
 
     @Override
     public void moved(MessageSource from, long offset, MessageSource to, long there) {
         browsers.forEach(it -> it.moved(from, offset, to, there));
+        exclusions.values().forEach(it -> it.move(from, offset, to, there));
     }
 
     @Override
@@ -134,6 +181,7 @@ public final class Scans implements Dispatcher.Scanner {
         Stream.concat(selections.stream(), unused.stream()).forEach(it -> it.scan().clear());
         selections.clear();
         unused.clear();
+        exclusions.clear();
         List.copyOf(browsers).forEach(it -> it.end(reason));
     }
 }

@@ -13,13 +13,21 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The consumers of a queue that have the same selector. They share one {@link Scan}, and get its
- * messages by priority and then in turn. Confined to the queue's executor ({@code QueueExecutor}).
+ * messages by priority and then in turn. A consumer that has excluded a message is the only member
+ * of its selection, so that its scan passes that message and no other consumer's does. Confined to
+ * the queue's executor ({@code QueueExecutor}).
  */
 final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
     private static final long RULES_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueState queue;
-    private final CompiledSelector selector;
+
+    /** Null selects all messages. */
+    private final @Nullable CompiledSelector selector;
+
+    /** The messages that the only member has excluded, or null if the selection can be shared. */
+    private final @Nullable MessageSet excluded;
+
     private final Scan scan;
 
     /** The member that has waited longest for a message is first. */
@@ -36,14 +44,23 @@ final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
     /** The value of {@link Consumers#nextTurn} at the scan's last delivery. */
     private long turn;
 
-    Selection(QueueState queue, CompiledSelector selector) {
+    Selection(
+            QueueState queue, @Nullable CompiledSelector selector, @Nullable MessageSet excluded) {
         this.queue = queue;
+        this.excluded = excluded;
         this.selector = selector;
         this.scan = new Scan(queue, this);
     }
 
-    String text() {
-        return selector.selector().text();
+    @Nullable CompiledSelector selector() {
+        return selector;
+    }
+
+    /** Returns true if a further consumer with the given selector can join. */
+    boolean isSharedFor(CompiledSelector other) {
+        return excluded == null
+                && selector != null
+                && selector.selector().text().equals(other.selector().text());
     }
 
     Scan scan() {
@@ -62,7 +79,7 @@ final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
     @Override
     public void leave(AttachedConsumer member) {
         if (members.remove(member) && members.isEmpty()) {
-            Scans.of(queue).retire(this);
+            Scans.of(queue).retire(this, member);
         }
     }
 
@@ -119,7 +136,8 @@ final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
 
     @Override
     public boolean selects(MessageSource source, RecordView record) {
-        return selector.selects(record);
+        return (excluded == null || !excluded.contains(source, record.offset()))
+                && (selector == null || selector.selects(record));
     }
 
     @Override

@@ -112,9 +112,37 @@ final class ConsumerSource extends QueueReader {
                 consumer.acknowledge(tag);
             }
             case Rejected _ -> consumer.reject(tag);
-            case Modified it when it.isUndeliverableHere() -> consumer.reject(tag);
+            case Modified it when it.isUndeliverableHere() -> exclude(tag, it.isDeliveryFailed());
             case Modified it when it.isDeliveryFailed() -> consumer.fail(tag);
             default -> consumer.giveBack(tag);
+        }
+    }
+
+    /**
+     * Keeps a message from this link (AMQP 1.0, 3.4.5). It is dead-lettered if the queue has a
+     * target, as in RabbitMQ, and otherwise stays for the other consumers.
+     */
+    private void exclude(long tag, boolean failed) {
+        if (queue().settings().options().keepsDead()) {
+            consumer.reject(tag);
+        } else if (!consumer.exclude(tag, failed)) {
+            consumer.cancel(); // The message must not return to the link before it is detached.
+            settleAsReturned(tag, failed);
+            failLater(
+                    new ConditionException(
+                            AmqpError.RESOURCE_LIMIT_EXCEEDED,
+                            "too many messages that are undeliverable on this link wait in queue '"
+                                    + queue().name()
+                                    + "'; consume them elsewhere, or give the queue a dead letter"
+                                    + " exchange"));
+        }
+    }
+
+    private void settleAsReturned(long tag, boolean failed) {
+        if (failed) {
+            consumer.fail(tag);
+        } else {
+            consumer.giveBack(tag);
         }
     }
 

@@ -276,15 +276,21 @@ final class SendingLink extends Link {
         if (unsettled.isEmpty()) {
             source.close();
         }
-        // Qpid JMS has settled each message that its application saw. The others were only
-        // prefetched, and must not use up a queue's delivery limit.
-        Outcome outcome =
-                orderly && connection().isQpidJms() ? Released.getInstance() : SentDelivery.FAILED;
         for (SentDelivery delivery : List.copyOf(unsettled)) {
             if (!delivery.isInTransaction()) {
-                delivery.finish(
-                        orderly && defaultOutcome instanceof Released ? defaultOutcome : outcome);
+                delivery.finish(outcomeAtEnd(delivery, orderly));
             }
         }
+    }
+
+    /**
+     * A client that closes normally has had the chance to report each failure. Its other messages
+     * may only have been prefetched, and must not use up a queue's delivery limit.
+     */
+    private Outcome outcomeAtEnd(SentDelivery delivery, boolean orderly) {
+        if (!orderly) {
+            return SentDelivery.FAILED;
+        }
+        return delivery.wasRolledBack() ? defaultOutcome : Released.getInstance();
     }
 }

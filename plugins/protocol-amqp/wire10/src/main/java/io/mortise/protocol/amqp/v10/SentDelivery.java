@@ -24,6 +24,7 @@ final class SentDelivery {
     private final long id;
     private final long queueTag;
     private boolean settledByClient;
+    private boolean rolledBack;
     private boolean finished;
 
     /**
@@ -47,6 +48,11 @@ final class SentDelivery {
 
     boolean isInTransaction() {
         return pending != null;
+    }
+
+    /** Returns true if a transaction that had an outcome for this message was rolled back. */
+    boolean wasRolledBack() {
+        return rolledBack;
     }
 
     /**
@@ -94,6 +100,7 @@ final class SentDelivery {
      */
     void rolledBack() {
         pending = null;
+        rolledBack = true;
         if (settledByClient || !link.isAttached()) {
             finish(FAILED);
         }

@@ -21,6 +21,7 @@ import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +92,7 @@ class UnprocessedMessagesTest extends Amqp10Fixture {
     }
 
     @Test
+    @Tag("system") // takes 10 001 messages
     void aLinkWithTooManyUndeliverableMessagesIsDetached() throws Exception {
         int count = 10_001;
         declare("refused", Map.of());

@@ -20,6 +20,7 @@ import io.mortise.spi.broker.Partition.AppendResult;
 import io.mortise.spi.broker.Partition.Origin;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
@@ -163,13 +164,17 @@ final class ConcurrencyTest {
     @Test
     void whatIsAcknowledgedSurvivesFailedRounds() throws InterruptedException {
         var done = new CountDownLatch(1);
-        start(() -> breakThings(done));
+        Thread faults = start(() -> breakThings(done));
         Map<String, Boolean> acknowledged = new ConcurrentHashMap<>();
         runAppenders(index -> appendAnyway(index, acknowledged));
         done.countDown();
+        faults.join();
+        engine.heal();
         rethrow();
         int found = 0;
         for (Partition log : logs) {
+            // The last round may have failed, and a log refuses reads while it reopens.
+            Await.until("the recovery of " + log, () -> TieredLog.of(log).isOpen());
             for (String value : valuesOf(log)) {
                 found += acknowledged.remove(value) != null ? 1 : 0;
             }
@@ -315,6 +320,7 @@ final class ConcurrencyTest {
     private static FetchedBatches read(Partition log, long offset) throws InterruptedException {
         var arrived = new Semaphore(0);
         var found = new AtomicReference<FetchedBatches>();
+        var refused = new AtomicReference<Refusal>();
         log.read(
                 offset,
                 7_000,
@@ -322,11 +328,12 @@ final class ConcurrencyTest {
                 Runnable::run,
                 (batches, refusal) -> {
                     found.set(batches);
+                    refused.set(refusal);
                     arrived.release();
                 });
         arrived.acquire();
         FetchedBatches batches = found.get();
-        check(batches != null, "not readable at " + offset);
+        check(batches != null, "not readable at " + offset + ": " + refused.get());
         return batches;
     }
 

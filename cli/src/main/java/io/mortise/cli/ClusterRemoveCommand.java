@@ -53,12 +53,24 @@ final class ClusterRemoveCommand extends BrokerCommand {
                             + " its running nodes has.")
     private boolean force;
 
+    @Option(
+            names = "--dry-run",
+            description = "With --force: shows what would be lost, and changes nothing.")
+    private boolean dryRun;
+
     @Override
     void run(ControlClient broker) {
         boolean hasNode =
                 requireNonNull(command).commandLine().getParseResult().hasMatchedPositional(0);
-        if (group != null && !hasNode) {
-            removeGroup(broker, group);
+        if (dryRun && !force) {
+            throw CommandFailure.misused("--dry-run needs --group N and --force");
+        } else if (group != null && !hasNode) {
+            if (force) {
+                LossPreview.print(broker, group, dryRun, out());
+            }
+            if (!dryRun) {
+                removeGroup(broker, group);
+            }
         } else if (hasNode && group == null && !force) {
             removeNode(broker, nodeId);
         } else {

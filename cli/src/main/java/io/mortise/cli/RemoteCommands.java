@@ -82,8 +82,24 @@ final class RemoteCommands {
                                 + " and uploads continue.")
         private boolean skipLost;
 
+        @Option(
+                names = "--dry-run",
+                description = "With --skip-lost: shows what would be lost, and changes nothing.")
+        private boolean dryRun;
+
         @Override
         void run(ControlClient broker) {
+            if (skipLost) {
+                LossPreview.print(broker, null, dryRun, out());
+            } else if (dryRun) {
+                throw CommandFailure.misused("--dry-run needs --skip-lost");
+            }
+            if (!dryRun) {
+                sync(broker);
+            }
+        }
+
+        private void sync(ControlClient broker) {
             JsonNode result =
                     showWarning(
                             broker.send(
@@ -121,7 +137,7 @@ final class RemoteCommands {
                         problems.size()
                                 + " missing or damaged; the listed records are not served. For an"
                                 + " index, see 'mortise remote rebuild'; for a pack, 'mortise"
-                                + " remote sync --help'");
+                                + " remote sync --skip-lost --dry-run'");
             }
         }
     }

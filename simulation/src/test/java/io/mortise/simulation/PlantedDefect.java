@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** A defect that the cluster simulation must find. Each wraps a dependency of the real code. */
@@ -224,6 +225,17 @@ enum PlantedDefect {
         @Override
         public LocalLogStatus localStatus() {
             return log.localStatus();
+        }
+
+        @Override
+        public Position lastPosition() throws IOException {
+            return log.lastPosition();
+        }
+
+        @Override
+        public void read(long from, long to, BiConsumer<Position, ByteBuffer> reader)
+                throws IOException {
+            log.read(from, to, reader);
         }
 
         @Override

@@ -13,7 +13,6 @@ import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.link.Request;
 import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.record.PackId;
-import io.mortise.kernel.remote.PackAdmission;
 import io.mortise.kernel.remote.PackWriter;
 import io.mortise.kernel.remote.RemoteAccess;
 import io.mortise.kernel.remote.Rewrite;
@@ -71,11 +70,11 @@ public final class SimulatedStream {
     private final Defect defect;
     private final PackWriter writer;
     private final AppendIntake intake;
+    private final PackGate gate;
     private final ClientAppends.Lanes lanes;
     private final Registration uploading;
     private final Queue<Runnable> requests = new ArrayDeque<>();
     private final Queue<Runnable> responses = new ArrayDeque<>();
-    private final long[] admitted = new long[2];
     private @Nullable PackId probe;
     private long clients;
     private boolean closed;
@@ -96,6 +95,9 @@ public final class SimulatedStream {
                                 active.tiering),
                         active.loop,
                         () -> {});
+        this.gate =
+                new PackGate(
+                        active.tiering.packAdmission(), active.scheduler, active.loop, this::admit);
         var context =
                 new LaneContext(
                         active.clock,
@@ -137,6 +139,7 @@ public final class SimulatedStream {
     public void close() {
         closed = true;
         uploading.close();
+        gate.close();
         intake.close();
         lanes.close();
     }
@@ -171,32 +174,29 @@ public final class SimulatedStream {
 
                     @Override
                     public void refuse(Refusal refusal) {
-                        admitted[frame.lane()]--;
                         transmit(
                                 responses,
                                 () -> callback.completed(Unpooled.EMPTY_BUFFER, refusal));
                     }
                 };
-        transmit(
-                requests,
-                () -> {
-                    long expected = admitted[frame.lane()]++;
-                    intake.accept(
-                            defect == Defect.FRAME_AFTER_REFUSAL
-                                    ? new Append(frame.lane(), expected, frame.groups())
-                                    : frame,
-                            reply);
-                    if (defect == Defect.MARKS_IGNORE_ADMITTED_FRAMES) {
-                        forgetAdmittedFrames();
-                    }
-                });
+        transmit(requests, () -> gate.accept(frame, reply));
     }
 
-    private void forgetAdmittedFrames() {
+    private void admit(Append frame, Reply reply) {
+        if (defect == Defect.FRAME_AFTER_REFUSAL) {
+            ((long[]) field(intake, "nextNumbers"))[frame.lane()] = frame.number();
+        }
+        intake.accept(frame, reply);
+        if (defect == Defect.MARKS_IGNORE_ADMITTED_FRAMES) {
+            ((Map<?, ?>) field(active.tiering.packAdmission(), "pending")).clear();
+        }
+    }
+
+    private static Object field(Object owner, String name) {
         try {
-            Field pending = PackAdmission.class.getDeclaredField("pending");
-            pending.setAccessible(true);
-            ((Map<?, ?>) pending.get(active.tiering.packAdmission())).clear();
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(e.getMessage(), e);
         }

@@ -372,6 +372,7 @@ class OpenApiTest {
         api.post("/storage/segment/check", "");
         api.post("/remote/sync?takeOver=false", "");
         api.post("/remote/check", "");
+        api.post("/remote/preview-loss", "");
         api.post("/remote/rebuild", "{}");
         api.get("/remote");
         api.post("/profile", "{'seconds': 1}");

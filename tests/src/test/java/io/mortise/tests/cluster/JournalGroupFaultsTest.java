@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,12 +83,120 @@ class JournalGroupFaultsTest extends JournalFixture {
         assertThat(read(node, "t")).isEqualTo(written);
     }
 
+    /** The survivor has the packs and the creation of their ledger only in its Raft log. */
+    @Test
+    void aSurvivorServesThePacksThatItHasNotApplied() throws Exception {
+        int survivor = first.nodes.passive();
+        Path data = first.nodes.data(survivor);
+        Path earlier = folder.resolve("earlier");
+        first.nodes.stop(survivor);
+        ChildProcess.run("cp -a '%s' '%s'".formatted(data, earlier));
+        first.nodes.start(survivor);
+        for (int i = 0; i < 3; i++) {
+            writeTo(first, "uploaded" + i + "-");
+            TieredBrokers.sync(cluster.members);
+        }
+        writeTo(first, "unapplied");
+        write("large", 100);
+        Await.until("the survivor's copy", () -> first.holds(survivor, "<large99>"));
+        cluster.stopNodes();
+        first.close();
+        ChildProcess.run(
+                "cd '%s' && rm -r cluster/raft && cp -a '%s'/cluster/{raft,term} cluster"
+                        .formatted(earlier, data));
+        first.nodes.loseDisk(survivor);
+        Files.move(earlier, data);
+        cluster.run("topic config t --set write.path=members");
+
+        first.nodes.start(survivor);
+        Await.until(
+                "a preview without a loss",
+                () ->
+                        cluster.run("cluster remove --group 1 --force --dry-run")
+                                .startsWith("0 records would be lost"));
+        assertThat(first.holds(survivor, "<unapplied")).isFalse();
+
+        assertThat(cluster.run("cluster remove --group 1")).contains("is removed");
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+    }
+
+    @Test
+    void aCopyThatChangesOnADiskIsNotUsedAndIsRepaired() throws Exception {
+        write("payment", 20);
+        cluster.stopNodes();
+        int damaged = first.nodes.passive();
+        int absent = 3 - damaged - first.nodes.awaitActive();
+        readFromDisk(damaged);
+        first.nodes.stop(absent); // The remaining follower is now asked first.
+        awaitPreviewWithoutLoss();
+
+        corrupt(damaged);
+
+        assertThat(cluster.run("remote sync --skip-lost --dry-run"))
+                .startsWith("0 records would be lost");
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+        first.nodes.start(absent);
+        Await.until(
+                "the repair",
+                () -> first.holds(damaged, "<payment7>") && !first.holds(damaged, "<PAYMENT7>"));
+        assertThat(cluster.run("remote sync --skip-lost")).contains("\n0 records were given up");
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+    }
+
+    @Test
+    void damagedRecordsAreGivenUpOnlyWhenEveryNodeHasAnswered() throws Exception {
+        write("payment", 20);
+        write("later", 1);
+        cluster.stopNodes();
+        for (int id : EmbeddedCluster.NODES) {
+            Await.until("the copy of node " + id, () -> first.holds(id, "<later0>"));
+        }
+        first.close();
+        corrupt(0);
+        corrupt(1);
+        first.nodes.start(0);
+
+        Await.until(
+                "the answer of the damaged node",
+                () -> cluster.run("remote sync --skip-lost --dry-run").contains("is damaged"));
+        assertThat(cluster.run("remote sync --skip-lost"))
+                .contains("node 2: it is unreachable")
+                .doesNotContain("given up");
+        assertThat(cluster.run("cluster remove --group 1 --force --dry-run"))
+                .contains("would be lost: topic 't'", "node 2 of journal group 1 does not answer");
+
+        first.nodes.start(2);
+        awaitPreviewWithoutLoss();
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+    }
+
+    /** Restarts a node of the group, which then has no record in its memory. */
+    private void readFromDisk(int id) throws Exception {
+        Await.until("the copy of node " + id, () -> first.holds(id, "<payment19>"));
+        first.nodes.restart(id);
+        first.nodes.awaitVoters(id);
+    }
+
+    private void corrupt(int id) throws IOException {
+        assertThat(ClusterDiskTest.corrupt(first.nodes.data(id).resolve("logs"), "<payment7>"))
+                .isPositive();
+    }
+
+    private void awaitPreviewWithoutLoss() {
+        Await.until(
+                "a preview without a loss",
+                () ->
+                        cluster.run("remote sync --skip-lost --dry-run")
+                                .startsWith("0 records would be lost"));
+    }
+
     @Test
     void onlyForceGivesUpTheRecordsOfALostGroup() throws Exception {
         cluster.members.createTopic("stored", StoreCluster.PACKED);
         TieredBrokers.sync(cluster.members);
         List<String> kept = new ArrayList<>(written);
         writeTo(first, "lost");
+        int lost = written.size() - kept.size();
 
         for (int id : EmbeddedCluster.NODES) {
             first.nodes.loseDisk(id);
@@ -113,6 +222,12 @@ class JournalGroupFaultsTest extends JournalFixture {
                                         .path("reason")
                                         .asText()
                                         .contains("cannot be read"));
+        assertThat(cluster.run("cluster remove --group 1 --force --dry-run"))
+                .contains(
+                        "would be lost: topic 't'",
+                        "node 0 of journal group 1 does not answer",
+                        "\n" + lost + " records would be lost")
+                .doesNotContain("stored");
         assertThat(cluster.run("audit")).doesNotContain("SkipLostRecords");
         var forced =
                 CompletableFuture.supplyAsync(

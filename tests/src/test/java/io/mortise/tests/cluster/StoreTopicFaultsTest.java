@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.process.ChildProcess;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -22,8 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +92,62 @@ class StoreTopicFaultsTest {
     }
 
     @Test
+    void aStoreThatChangesUnderARunningNodeGetsNoAcknowledgedRecord() throws Exception {
+        Path mount = Files.createSymbolicLink(folder.resolve("mount"), cluster.bucket);
+        Path copy = folder.resolve("copy");
+        cluster.stopNodes();
+        node = cluster.startNode(mount, "ready");
+
+        remount(mount, Files.createDirectory(folder.resolve("idle")));
+        cluster.awaitStore(node, "lacks the cluster's claim");
+        remount(mount, cluster.bucket);
+        cluster.awaitStore(node, "ready");
+
+        remount(mount, Files.createDirectory(folder.resolve("empty")));
+        write("unmounted");
+        cluster.awaitStore(node, "lacks the cluster's claim");
+        remount(mount, cluster.bucket);
+        cluster.awaitStore(node, "ready");
+
+        ChildProcess.run("cp -r '%s' '%s'".formatted(cluster.bucket, copy));
+        remount(mount, copy);
+        write("copied");
+        cluster.awaitStore(node, "is a copy");
+        remount(mount, cluster.bucket);
+        cluster.awaitStore(node, "ready");
+
+        write("again");
+        assertThat(cluster.packsWith("<again")).isNotEmpty();
+        assertNothingIsLost();
+    }
+
+    private void remount(Path mount, Path target) throws IOException {
+        Files.move(
+                Files.createSymbolicLink(folder.resolve("next"), target),
+                mount,
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    void anEmptyMountPointThatAllNodesShareGetsNoAcknowledgedRecord() throws Exception {
+        Path away = Files.move(cluster.bucket, folder.resolve("away"));
+        Files.createDirectory(cluster.bucket);
+
+        write("unmounted");
+
+        Files.move(cluster.bucket, folder.resolve("covered"));
+        Files.move(away, cluster.bucket);
+        assertNothingIsLost();
+    }
+
+    private void assertNothingIsLost() {
+        cluster.stopNodes(); // Their caches have the packs.
+        assertThat(cluster.run("remote sync --skip-lost --dry-run"))
+                .startsWith("0 records would be lost");
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+    }
+
+    @Test
     void aLostPackIsSkippedOnlyOnCommand() throws Exception {
         for (String name : List.of("missing", "between", "damaged", "last")) {
             write(name);
@@ -107,6 +166,9 @@ class StoreTopicFaultsTest {
         assertThat(cluster.run("remote sync")).contains("--skip-lost");
         assertThat(cluster.run("remote sync --take-over"))
                 .contains("lacks the pack", "--skip-lost");
+        assertThat(cluster.run("remote sync --skip-lost --dry-run"))
+                .contains("offsets 1 to 1", "offsets 3 to 3", "2 records would be lost")
+                .doesNotContain("given up");
         assertThat(reading).isNotDone();
 
         assertThat(cluster.run("remote sync --skip-lost"))

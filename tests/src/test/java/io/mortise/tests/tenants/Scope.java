@@ -53,6 +53,7 @@ enum Scope {
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
                     GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild
+                    POST /remote/preview-loss
                     """,
                     "GET /connectors; GET /connector-plugins; GET /plugins");
 

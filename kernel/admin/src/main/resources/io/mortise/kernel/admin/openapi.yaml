@@ -2735,6 +2735,29 @@ paths:
                   problems: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /remote/preview-loss:
+    post:
+      operationId: previewRemoteLoss
+      tags: [broker]
+      summary: Find the records that giving up lost packs would cost
+      description: Reads all packs whose records are not uploaded, and changes nothing. Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
+      parameters:
+        - {name: group, in: query, description: Examines the forced removal of this journal group instead of `skipLost`, schema: {type: integer, minimum: 1}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [lostRecords, lost, unreachable, unchecked]
+                properties:
+                  lostRecords: {type: integer, format: int64}
+                  lost: {type: array, items: {type: string}, description: The first 1000 ranges of their offsets}
+                  unreachable: {type: array, items: {type: string}, description: The group's nodes that may have those records but do not answer}
+                  unchecked: {type: array, items: {type: string}, description: Why the store or a group could not be read. Its records are not counted}
+        default: {$ref: '#/components/responses/Refused'}
+
   /remote/rebuild:
     post:
       operationId: rebuildRemote

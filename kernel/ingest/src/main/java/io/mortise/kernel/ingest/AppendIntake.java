@@ -19,6 +19,7 @@ import io.mortise.kernel.partition.StubPartition;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.OrderStamp;
+import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.PackAdmission;
 import io.mortise.kernel.remote.TierService;
 import io.mortise.spi.Reason;
@@ -148,21 +149,20 @@ final class AppendIntake {
     }
 
     private Registration admitStubs(Append request) {
-        Entry stub = null;
+        PackId pack = request.pack();
+        if (pack == null) {
+            return () -> {};
+        }
         for (Group group : request.groups()) {
             for (Entry entry : group.entries()) {
                 if (entry.isStub()) {
-                    stub = entry;
                     requirePacked(entry.partition());
                 }
             }
         }
-        if (stub == null) {
-            return () -> {};
-        }
         return requireNonNull(services.tiering(), "a stub without a confirmed store")
                 .packAdmission()
-                .admit(proof, BatchStub.read(stub.batch(), 0).pack());
+                .admit(proof, pack);
     }
 
     private void requirePacked(PartitionKey key) {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A broker node's object store on one stream. It is ready once the active node has found this
- * node's probe in its own store. Thread-safe.
+ * node's probe in its own store, and for as long as it has the cluster's claim. Thread-safe.
  */
 final class ConfirmedStore implements PackStore, MirrorStore {
     private static final Logger LOG = LoggerFactory.getLogger(ConfirmedStore.class);
@@ -64,13 +64,19 @@ final class ConfirmedStore implements PackStore, MirrorStore {
                                         () -> upload(request), scheduler::execute)));
     }
 
-    /** Has the store confirmed whenever it is not ready, until the stream closes. Blocks. */
+    /**
+     * Checks the store every few seconds, and has it confirmed whenever it is not ready, until the
+     * stream closes. Blocks.
+     */
     void check() {
         if (stream.isClosed()) {
             return;
         }
         writer.evict();
         try {
+            if (isReady()) {
+                checkClaim();
+            }
             if (!isReady()) {
                 confirm();
             }
@@ -83,6 +89,14 @@ final class ConfirmedStore implements PackStore, MirrorStore {
             pauseNanos = Math.min(MAX_PAUSE_NANOS, pauseNanos + MIN_PAUSE_NANOS);
         }
         scheduler.schedule(this::check, pauseNanos);
+    }
+
+    private void checkClaim() {
+        try {
+            writer.requireClaim();
+        } catch (IOException e) {
+            failed(String.valueOf(e.getMessage()));
+        }
     }
 
     private void confirm() throws IOException {

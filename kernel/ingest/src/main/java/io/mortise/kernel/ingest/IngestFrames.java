@@ -107,6 +107,18 @@ final class IngestFrames {
             return new Append(in.readByte(), in.readLong(), Wire.getList(in, Group::read));
         }
 
+        /** Returns the pack that the stubs name, or null if all batches are inline. */
+        @Nullable PackId pack() {
+            for (Group group : groups) {
+                for (Entry entry : group.entries()) {
+                    if (entry.isStub()) {
+                        return BatchStub.read(entry.batch(), 0).pack();
+                    }
+                }
+            }
+            return null;
+        }
+
         @Override
         public Op op() {
             return Op.APPEND;

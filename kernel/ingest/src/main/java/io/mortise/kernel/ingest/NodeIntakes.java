@@ -98,7 +98,19 @@ final class NodeIntakes {
     /** Called on the stream's event loop. */
     void serve(int nodeId, NodeStream stream, Runnable flush) {
         var served = new Served(nodeId, stream, new AppendIntake(services, stream.loop(), flush));
-        stream.on(Op.APPEND, Append::read, served.intake::accept);
+        TierService tiering = services.tiering();
+        if (tiering == null) {
+            stream.on(Op.APPEND, Append::read, served.intake::accept);
+        } else {
+            var gate =
+                    new PackGate(
+                            tiering.packAdmission(),
+                            node.delivery().scheduler(),
+                            stream.loop(),
+                            served.intake::accept);
+            stream.on(Op.APPEND, Append::read, gate::accept);
+            stream.onClose(gate::close);
+        }
         stream.on(
                 Op.STORE_STATE,
                 StoreState::read,

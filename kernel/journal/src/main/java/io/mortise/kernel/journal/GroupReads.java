@@ -33,10 +33,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Asks the nodes of a group for packs, one after the other. A pack is lost only if the leader lacks
- * it, or if an operator has given up the group and none of its running nodes has it. Thread-safe.
+ * Asks the nodes of a group for packs, one after the other, until one has an intact copy.
+ * Thread-safe.
+ *
+ * <p>A range is lost only after all nodes have been asked, and then in three cases: the leader
+ * lacks the pack; a copy is damaged, and every other node has answered that it has no intact one;
+ * or an operator has given up the group, and every reachable node has answered so.
  */
 final class GroupReads implements GroupPacks {
     /** After this time, the next node is asked too. */
@@ -44,37 +50,65 @@ final class GroupReads implements GroupPacks {
 
     private static final int TIMEOUT_SECONDS = 30;
 
+    private record Copy(NodeConnection.Target node, ByteBuf bytes) {}
+
     private final KnownGroups groups;
     private final GroupConnections connections;
+
+    /** Null unless this reader treats every group as abandoned. */
+    private final @Nullable Consumer<String> unreachable;
 
     /** Confined to the event loop. */
     private int turn;
 
     GroupReads(KnownGroups groups, GroupConnections connections) {
+        this(groups, connections, null);
+    }
+
+    private GroupReads(
+            KnownGroups groups,
+            GroupConnections connections,
+            @Nullable Consumer<String> unreachable) {
         this.groups = groups;
         this.connections = connections;
+        this.unreachable = unreachable;
     }
 
     @Override
-    public byte[] read(PackId pack, int position, int length) throws IOException {
-        ByteBuf found =
-                ask(pack.place(), new ReadPack(pack.epoch(), pack.token(), position, length));
-        if (found == null) {
-            throw new NoSuchFileException(pack.toString());
-        }
-        return ByteBufUtil.getBytes(found, 0, found.readableBytes(), false);
+    public GroupPacks withoutUnreachableNodes(Consumer<String> receiver) {
+        return new GroupReads(groups, connections, receiver);
     }
 
-    /** Returns the first response, or null if the pack is lost. */
-    private @Nullable ByteBuf ask(int group, Request request) throws IOException {
+    @Override
+    public byte[] read(PackId pack, int position, int length, Predicate<byte[]> intact)
+            throws IOException {
+        var request = new ReadPack(pack.epoch(), pack.token(), position, length);
+        List<NodeConnection.Target> damaged = new ArrayList<>();
+        for (Copy copy; (copy = ask(pack.place(), request, List.copyOf(damaged))) != null; ) {
+            byte[] bytes = ByteBufUtil.getBytes(copy.bytes, 0, copy.bytes.readableBytes(), false);
+            if (intact.test(bytes)) {
+                return bytes;
+            }
+            damaged.add(copy.node);
+        }
+        throw new NoSuchFileException(pack.toString());
+    }
+
+    /** Returns the first copy of a node that is not known to be damaged, or null if it is lost. */
+    private @Nullable Copy ask(int group, Request request, List<NodeConnection.Target> damaged)
+            throws IOException {
         JournalGroup known = groups.find(group);
         if (known != null && known.stage() == JournalGroup.Stage.REMOVED) {
             return null;
         }
         var query =
-                new Query(request, known != null && known.stage() == JournalGroup.Stage.ABANDONED);
+                new Query(
+                        request,
+                        known != null
+                                && (unreachable != null
+                                        || known.stage() == JournalGroup.Stage.ABANDONED));
         try {
-            connections.loop().execute(() -> query.start(inOrder(group)));
+            connections.loop().execute(() -> query.start(inOrder(group), damaged));
             return query.result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).orElse(null);
         } catch (ExecutionException e) {
             throw unavailable(group, String.valueOf(requireNonNull(e.getCause()).getMessage()));
@@ -110,21 +144,33 @@ final class GroupReads implements GroupPacks {
 
     /** One request. Confined to the event loop. */
     private final class Query {
-        final CompletableFuture<Optional<ByteBuf>> result = new CompletableFuture<>();
+        final CompletableFuture<Optional<Copy>> result = new CompletableFuture<>();
         private final Request request;
+        private final boolean abandoned;
         private final ArrayDeque<NodeConnection> remaining = new ArrayDeque<>();
         private final StringJoiner failures =
                 new StringJoiner("; ").setEmptyValue("it is unknown here");
-        private boolean countsAsLost;
+        private boolean leaderLacksPack;
+        private boolean hasDamagedCopy;
+
+        /** True if a node that has sent no copy may have an intact one. */
+        private boolean inDoubt;
+
         private int unanswered;
 
         Query(Request request, boolean abandoned) {
             this.request = request;
-            this.countsAsLost = abandoned;
+            this.abandoned = abandoned;
         }
 
-        void start(List<NodeConnection> nodes) {
-            remaining.addAll(nodes);
+        void start(List<NodeConnection> nodes, List<NodeConnection.Target> damaged) {
+            for (NodeConnection node : nodes) {
+                if (damaged.contains(node.target)) {
+                    refused(node, new Refusal(Reason.CORRUPT, "its copy fails the checksum"));
+                } else {
+                    remaining.add(node);
+                }
+            }
             askNext();
         }
 
@@ -141,25 +187,37 @@ final class GroupReads implements GroupPacks {
                             unanswered--;
                             answered(node, body, refusal);
                         });
-            } else if (unanswered == 0 && countsAsLost) {
+            } else if (unanswered == 0 && isLost()) {
                 result.complete(Optional.empty());
             } else if (unanswered == 0) {
                 result.completeExceptionally(new IOException(failures.toString()));
             }
         }
 
+        private boolean isLost() {
+            return leaderLacksPack || (!inDoubt && (abandoned || hasDamagedCopy));
+        }
+
         private void answered(NodeConnection node, ByteBuf body, @Nullable Refusal refusal) {
             if (refusal == null) {
-                result.complete(Optional.of(body));
-            } else if (refusal.reason() == Reason.UNKNOWN_RESOURCE) {
-                result.complete(Optional.empty());
+                result.complete(Optional.of(new Copy(node.target, body)));
             } else {
-                countsAsLost &=
-                        refusal.equals(NodeConnection.UNREACHABLE)
-                                || refusal.reason() == Reason.OFFSET_OUT_OF_RANGE
-                                || refusal.reason() == Reason.CORRUPT;
-                failures.add("node " + node.target.node().id() + ": " + refusal.message());
+                refused(node, refusal);
                 askNext();
+            }
+        }
+
+        private void refused(NodeConnection node, Refusal refusal) {
+            String name = "node " + node.target.node().id();
+            failures.add(name + ": " + refusal.message());
+            if (refusal.reason() == Reason.UNKNOWN_RESOURCE) {
+                leaderLacksPack = true;
+            } else if (refusal.reason() == Reason.CORRUPT) {
+                hasDamagedCopy = true;
+            } else if (!abandoned || !refusal.equals(NodeConnection.UNREACHABLE)) {
+                inDoubt |= refusal.reason() != Reason.OFFSET_OUT_OF_RANGE;
+            } else if (unreachable != null) {
+                unreachable.accept(name + " of journal group " + node.group());
             }
         }
     }

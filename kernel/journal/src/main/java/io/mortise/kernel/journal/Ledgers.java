@@ -3,23 +3,17 @@
 
 package io.mortise.kernel.journal;
 
-import static java.util.Objects.requireNonNull;
-
-import io.mortise.kernel.journal.JournalFrames.ReadPack;
+import io.mortise.kernel.cluster.replication.UnappliedBatches;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
-import io.mortise.kernel.partition.read.SliceBytes;
 import io.mortise.kernel.record.BatchBuilder;
-import io.mortise.kernel.record.BatchFormat;
-import io.mortise.kernel.record.RecordCursor;
-import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -30,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +37,10 @@ import java.util.stream.LongStream;
  */
 final class Ledgers {
     private static final Logger LOG = LoggerFactory.getLogger(Ledgers.class);
-    private static final int CHUNK_BYTES = 64 << 10;
+    static final int CHUNK_BYTES = 64 << 10;
 
     /** More than a chunk's batch and record add to it. */
-    private static final int CHUNK_OVERHEAD_BYTES = 128;
+    static final int CHUNK_OVERHEAD_BYTES = 128;
 
     private static final String PREFIX = "ledger-";
     private static final Map<String, String> CONFIGS =
@@ -66,6 +59,13 @@ final class Ledgers {
 
     private @Nullable BrokerTopic find(long epoch) {
         return topics.find(TenantId.DEFAULT, PREFIX + epoch);
+    }
+
+    /** Returns the partition of an epoch's ledger, also if only unapplied entries create it. */
+    Replicas.@Nullable Key key(long epoch, UnappliedBatches unapplied) {
+        BrokerTopic ledger = find(epoch);
+        TopicId id = ledger == null ? unapplied.createdTopic(PREFIX + epoch) : ledger.id();
+        return id == null ? null : new Replicas.Key(id, 0);
     }
 
     LongStream epochs() {
@@ -134,7 +134,7 @@ final class Ledgers {
     }
 
     /** Returns this node's log of an epoch, or null if it has none. */
-    private @Nullable Partition log(long epoch) {
+    @Nullable Partition log(long epoch) {
         BrokerTopic ledger = find(epoch);
         if (ledger == null) {
             return null;
@@ -145,73 +145,5 @@ final class Ledgers {
             throw new RefusedException(Reason.STORAGE_UNAVAILABLE, unavailable);
         }
         return logs.find(ledger.logId(0));
-    }
-
-    /**
-     * Returns a range of a pack, or null if this node has not all its chunks. The result is shorter
-     * if the offsets belong to other packs, as after a return to a snapshot. Blocks.
-     */
-    @Nullable ByteBuf read(ReadPack range) throws IOException {
-        long offset = range.token() + range.position() / CHUNK_BYTES;
-        long end =
-                range.token() + Math.ceilDiv((long) range.position() + range.length(), CHUNK_BYTES);
-        Partition log = log(range.epoch());
-        if (log == null || log.highWatermark() < end) {
-            return null;
-        }
-        ByteBuf result = Unpooled.buffer(range.length(), range.length());
-        int skipped = range.position() % CHUNK_BYTES;
-        var cursor = new RecordCursor();
-        while (offset < end) {
-            // A small pack must not cost a read of the packs that follow it.
-            int maxBytes =
-                    end - offset == 1
-                            ? 1
-                            : Math.toIntExact(
-                                    (end - offset) * (CHUNK_BYTES + CHUNK_OVERHEAD_BYTES));
-            try (FetchedBatches found = fetch(log, offset, maxBytes)) {
-                for (FetchedBatches.Part part : found.parts()) {
-                    ByteBuf batches = Unpooled.wrappedBuffer(SliceBytes.of(part));
-                    for (int at = 0;
-                            at < batches.writerIndex() && offset < end;
-                            at += BatchFormat.sizeBytes(batches, at)) {
-                        cursor.reset(batches, at);
-                        if (!cursor.next() || cursor.offset() != offset++) {
-                            throw new RefusedException(Reason.CORRUPT, log + " lacks a chunk");
-                        }
-                        int length =
-                                Math.clamp(
-                                        cursor.valueLength() - skipped, 0, result.writableBytes());
-                        result.writeBytes(
-                                batches,
-                                cursor.valueIndex() + Math.min(skipped, cursor.valueLength()),
-                                length);
-                        skipped = 0;
-                    }
-                }
-            }
-        }
-        return result;
-    }
-
-    private static FetchedBatches fetch(Partition log, long offset, int maxBytes) {
-        var result = new CompletableFuture<FetchedBatches>();
-        log.read(
-                offset,
-                maxBytes,
-                Partition.Visibility.COMMITTED,
-                Runnable::run,
-                (batches, refusal) -> {
-                    if (batches == null) {
-                        result.completeExceptionally(requireNonNull(refusal).asException());
-                    } else if (batches.sizeInBytes() == 0) {
-                        batches.close();
-                        result.completeExceptionally(
-                                new RefusedException(Reason.BUSY, log + " is being closed"));
-                    } else {
-                        result.complete(batches);
-                    }
-                });
-        return Stages.join(result);
     }
 }

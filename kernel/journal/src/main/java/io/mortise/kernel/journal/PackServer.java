@@ -47,7 +47,7 @@ final class PackServer implements AutoCloseable {
 
     private final int group;
     private final ClusterNode cluster;
-    private final Ledgers ledgers;
+    private final LedgerReads reads;
     private final GroupLeadership leadership;
     private final Scheduler scheduler;
     private final Metrics.Counter readBytes;
@@ -64,7 +64,7 @@ final class PackServer implements AutoCloseable {
         Metrics metrics = environment.metrics().kernel();
         this.group = group;
         this.cluster = cluster;
-        this.ledgers = ledgers;
+        this.reads = new LedgerReads(ledgers, cluster.replicator());
         this.leadership = leadership;
         this.scheduler = environment.scheduler();
         this.readBytes =
@@ -139,26 +139,38 @@ final class PackServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Only the leader can tell that a pack is lost, which it does with {@code UNKNOWN_RESOURCE}.
-     */
     private Body read(ReadPack range) {
-        boolean wasLeading = leadership.isLeading();
-        ByteBuf found;
         try {
-            found = ledgers.read(range);
+            ByteBuf found = find(range);
+            readBytes.add(found.readableBytes());
+            return new Encoded(Op.RESPONSE, found);
         } catch (IOException e) {
             throw new RefusedException(Reason.STORAGE_FAILED, PlainFailure.text(e));
         }
-        if (found == null) {
-            throw new RefusedException(
-                    wasLeading && cluster.replicator().awaitLease()
-                            ? Reason.UNKNOWN_RESOURCE
-                            : Reason.OFFSET_OUT_OF_RANGE,
-                    "it lacks the pack");
+    }
+
+    /**
+     * Returns a range, or refuses with {@code UNKNOWN_RESOURCE} if the whole group lacks it, and
+     * with {@code OFFSET_OUT_OF_RANGE} if this node does. A follower says neither: it may be
+     * behind, or its leader may have just failed.
+     */
+    private ByteBuf find(ReadPack range) throws IOException {
+        boolean wasLeading = leadership.isLeading();
+        ByteBuf found = reads.readCommitted(range);
+        if (found != null) {
+            return found;
         }
-        readBytes.add(found.readableBytes());
-        return new Encoded(Op.RESPONSE, found);
+        if (wasLeading && cluster.replicator().awaitLease()) {
+            throw new RefusedException(Reason.UNKNOWN_RESOURCE, "it lacks the pack");
+        }
+        if (cluster.replicator().status().leader() >= 0) {
+            throw new RefusedException(Reason.BUSY, "it has not applied the pack");
+        }
+        found = reads.readIncludingUnapplied(range);
+        if (found == null) {
+            throw new RefusedException(Reason.OFFSET_OUT_OF_RANGE, "it lacks the pack");
+        }
+        return found;
     }
 
     @Override

@@ -7,8 +7,9 @@
  *
  * <p>Imports {@code admin}, {@code cluster}, {@code cluster.member}, {@code cluster.peer}, {@code
  * cluster.replication}, {@code config}, {@code ingest}, {@code link}, {@code listener}, {@code
- * metadata}, {@code node}, {@code partition}, {@code partition.read}, {@code partition.settings},
- * {@code record}, {@code remote}, {@code remote.service}, {@code runtime}, {@code topic}.
+ * metadata}, {@code node}, {@code partition}, {@code partition.core}, {@code partition.read},
+ * {@code partition.settings}, {@code record}, {@code remote}, {@code remote.service}, {@code
+ * runtime}, {@code topic}.
  *
  * <ul>
  *   <li>A group deletes a ledger only by order of the members with which it has registered, and

@@ -117,6 +117,11 @@ public final class Metadata implements AutoCloseable {
         return RecordCodec.read(entry).base();
     }
 
+    /** Returns the records of an entry. */
+    public static List<MetadataRecord> records(byte[] entry) throws MetadataFormatException {
+        return RecordCodec.read(entry).records();
+    }
+
     /** Returns the current image. Thread-safe and non-blocking. */
     public MetadataImage image() {
         return image;

@@ -282,8 +282,8 @@ public final class Claims {
                     Reason.UNKNOWN_RESOURCE,
                     lostPacks.getFirst()
                             + ". Correct the store's settings, restore with 'mortise backup restore"
-                            + " --remote', or give up what 'mortise remote check' lists with"
-                            + " 'mortise remote sync --take-over --skip-lost'");
+                            + " --remote', or see what would be lost with 'mortise remote sync"
+                            + " --take-over --skip-lost --dry-run'");
         }
         return takeOverUnchecked(attachment);
     }

@@ -36,9 +36,7 @@ final class GroupPackCheck {
             return false;
         }
         try {
-            if (!stub.matches(access.groups().read(pack, stub.position(), stub.length()), 0)) {
-                return true;
-            }
+            access.groups().read(pack, stub.position(), stub.length(), it -> stub.matches(it, 0));
         } catch (NoSuchFileException _) {
             return true;
         } catch (IOException e) {

@@ -6,6 +6,8 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.record.PackId;
 
 import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads the packs of journal groups. Thread-safe; a read blocks. */
 public interface GroupPacks {
@@ -19,10 +21,18 @@ public interface GroupPacks {
     }
 
     /**
-     * Returns a range of a pack.
+     * Returns the first copy of a range that passes a test. The test runs on the caller's thread.
      *
-     * @throws NoSuchFileException if the pack is certainly lost
-     * @throws IOException if the group does not tell whether it has the pack
+     * @throws NoSuchFileException if no node has such a copy
+     * @throws IOException if a node that may have one does not tell
      */
-    byte[] read(PackId pack, int position, int length) throws IOException;
+    byte[] read(PackId pack, int position, int length, Predicate<byte[]> intact) throws IOException;
+
+    /**
+     * Returns a reader for which an unreachable node has no copy, as after a forced removal of its
+     * group.
+     *
+     * @param unreachable receives the names of such nodes, on any thread
+     */
+    GroupPacks withoutUnreachableNodes(Consumer<String> unreachable);
 }

@@ -22,9 +22,9 @@ import java.util.function.Predicate;
  * PackReader} fills those in.
  */
 final class JoinedBatches {
-    /** The place of one stub's batch. One thread fills it. */
-    static final class Slot {
-        final BatchStub stub;
+    /** The place of one stub's batch. */
+    static final class Slot implements PackReader.Body {
+        private final BatchStub stub;
         private final int index;
         private final ByteBuf batch;
 
@@ -37,14 +37,21 @@ final class JoinedBatches {
             this.batch = batch;
         }
 
-        /**
-         * Takes the body from a part of its pack that begins at a position. Returns false if it is
-         * damaged there.
-         */
-        boolean fill(byte[] part, int position) {
+        @Override
+        public BatchStub stub() {
+            return stub;
+        }
+
+        @Override
+        public boolean fill(byte[] part, int position) {
             if (loss != null) {
                 loss = stub.restore(batch, part, stub.position() - position) ? null : "is damaged";
             }
+            return isFilled();
+        }
+
+        @Override
+        public boolean isFilled() {
             return loss == null;
         }
 
@@ -112,8 +119,8 @@ final class JoinedBatches {
                                 + (slot.stub.pack().isInStore()
                                         ? ". Restore that object"
                                         : ". Start a node of that group that has it")
-                                + ", or give its records up with 'mortise remote sync"
-                                + " --skip-lost'");
+                                + ", or see what would be lost with 'mortise remote sync"
+                                + " --skip-lost --dry-run'");
             }
         }
     }

@@ -11,9 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** The records that one cycle gives up at the request of an operator. Thread-safe. */
+/**
+ * The records that one cycle gives up, or would give up, at the request of an operator.
+ * Thread-safe.
+ */
 public final class LostRecords {
     private static final Logger LOG = LoggerFactory.getLogger(LostRecords.class);
     private static final int MAX_LISTED = 1_000;
@@ -49,7 +53,15 @@ public final class LostRecords {
     }
 
     /** Notes ascending ranges whose loss is committed. */
-    synchronized void add(String log, List<Range> ranges) {
+    void add(String log, List<Range> ranges) {
+        add(
+                log,
+                ranges,
+                text -> LOG.warn("Gave up the records of a lost pack, as requested: {}", text));
+    }
+
+    /** Notes ascending ranges, and describes each to a listener. */
+    synchronized void add(String log, List<Range> ranges, Consumer<String> listener) {
         List<Range> merged = new ArrayList<>();
         for (Range range : ranges) {
             boolean adjacent = !merged.isEmpty() && merged.getLast().to == range.from;
@@ -57,7 +69,7 @@ public final class LostRecords {
         }
         for (Range range : merged) {
             String text = "%s: offsets %d to %d".formatted(log, range.from, range.to - 1);
-            LOG.warn("Gave up the records of a lost pack, as requested: {}", text);
+            listener.accept(text);
             records += range.to - range.from;
             if (listed.size() < MAX_LISTED) {
                 listed.add(text);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -27,6 +28,10 @@ public final class PackAdmission {
         private Proof(MonitoredStore.Attachment attachment) {
             this.attachment = attachment;
         }
+    }
+
+    private interface Check {
+        void run() throws IOException;
     }
 
     private final TierEnvironment environment;
@@ -92,6 +97,29 @@ public final class PackAdmission {
     }
 
     /**
+     * Looks for a pack that a broker node has put, before its stubs are admitted. The claim shows
+     * that the two nodes do not share a wrong store, such as an empty mount point. Blocks.
+     *
+     * @throws IOException unless the pack is in the cluster's store, or {@link #admit} refuses it
+     */
+    public void requireStored(PackId pack) throws IOException {
+        access.tasks.forEach(
+                List.<Check>of(() -> requirePack(pack), access::requireClaim), 2, Check::run);
+    }
+
+    private void requirePack(PackId pack) throws IOException {
+        String key = StoreKeys.ofPack(pack);
+        // A sweep may have deleted the pack of an ended epoch.
+        if (!access.exists(key) && !hasEnded(pack.epoch())) {
+            throw new IOException("the members' store lacks " + key);
+        }
+    }
+
+    private synchronized boolean hasEnded(long epoch) {
+        return epoch < floor;
+    }
+
+    /**
      * Admits the stubs of one pack. Close the result once, when all are sequenced or refused.
      *
      * @throws RefusedException with {@code FENCED_EPOCH} if the pack must be put again, and
@@ -110,7 +138,7 @@ public final class PackAdmission {
             throw new RefusedException(Reason.FENCED_EPOCH, "the pack's group takes no writes");
         }
         long epoch = pack.epoch();
-        if (epoch < floor) {
+        if (hasEnded(epoch)) {
             throw new RefusedException(Reason.FENCED_EPOCH, "the pack's epoch has ended");
         }
         pending.merge(epoch, 1, Integer::sum);

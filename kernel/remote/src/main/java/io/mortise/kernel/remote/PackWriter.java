@@ -54,7 +54,8 @@ public final class PackWriter {
         if (!anew
                 && last != null
                 && isCurrent(last.pack)
-                && last.pack.epoch() == access.newestEpoch()) {
+                && last.pack.epoch() == access.newestEpoch()
+                && access.exists(StoreKeys.ofPack(last.pack))) {
             return last.pack;
         }
         MonitoredStore.Attachment attachment = access.store().attachment();
@@ -80,6 +81,11 @@ public final class PackWriter {
         return last != null
                 && last.pack.equals(probed)
                 && last.attachment.equals(access.store().attachment());
+    }
+
+    /** Throws unless the store still has the cluster's claim. */
+    public void requireClaim() throws IOException {
+        access.requireClaim();
     }
 
     /** Puts a pack into the store that has got a probe. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -99,10 +101,47 @@ public final class RemoteAccess implements RemoteLogs {
         return now;
     }
 
-    private byte[] readPack(PackId pack, int position, int length) throws IOException {
-        return pack.isInStore()
-                ? store.read(StoreKeys.ofPack(pack), position, length)
-                : groups().read(pack, position, length);
+    private byte[] readPack(PackId pack, int position, int length, Predicate<byte[]> intact)
+            throws IOException {
+        if (!pack.isInStore()) {
+            return groups().read(pack, position, length, intact);
+        }
+        // Only a body that fails its checksum twice counts as damaged.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            byte[] found = store.read(StoreKeys.ofPack(pack), position, length);
+            if (intact.test(found)) {
+                return found;
+            }
+        }
+        throw new NoSuchFileException(StoreKeys.ofPack(pack));
+    }
+
+    /**
+     * Throws unless the store has a claim of this cluster, which an empty mount point or another
+     * bucket lacks. Blocks.
+     */
+    void requireClaim() throws IOException {
+        List<String> absent = List.of();
+        // A cycle may replace and delete the claims during the reads.
+        for (List<String> keys;
+                !(keys = RemoteClaims.of(metadata.image()).keys()).equals(absent); ) {
+            for (String key : keys) {
+                if (exists(key)) {
+                    return;
+                }
+            }
+            absent = keys;
+        }
+        throw new IOException("the store lacks the cluster's claim");
+    }
+
+    /** Returns true if the store has an object. Blocks. */
+    boolean exists(String key) throws IOException {
+        try {
+            return store.read(key, 0, 1).length > 0;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     /** Keeps a pack that this node has put, for its readers. */
@@ -136,7 +175,7 @@ public final class RemoteAccess implements RemoteLogs {
     @Override
     public ByteBuffer join(ByteBuf stored, boolean recent) throws IOException {
         var batches = new JoinedBatches(stored);
-        packs.fill(List.of(batches), recent);
+        packs.fill(batches.slots, recent);
         return batches.beforeLoss();
     }
 

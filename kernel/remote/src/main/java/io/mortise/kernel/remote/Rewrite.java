@@ -43,7 +43,7 @@ public record Rewrite(
             throws IOException {
         List<JoinedBatches> joined =
                 rewrites.stream().map(it -> new JoinedBatches(it.batches)).toList();
-        access.packs.fill(joined, false);
+        access.packs.fill(joined.stream().flatMap(it -> it.slots.stream()).toList(), false);
         return joined;
     }
 
@@ -55,6 +55,9 @@ public record Rewrite(
             joined.recover(new UploadedBodies(access, folder));
         }
         joined.requireAllExcept(pack -> lost != null && lost.covers(pack));
+        if (!joined.lost().isEmpty()) {
+            access.requireClaim(); // A store that has just been unmounted lacks every pack.
+        }
         return access.tier()
                 .log(folder, manifest, start, version)
                 .replace(from, to, joined.skippingLost(), epoch);

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -120,7 +119,7 @@ public final class StoreAudit {
         String key = partition.folder + partition.root.manifest().name();
         ObjectName manifest = ObjectName.parse(key);
         try {
-            if (manifest == null || manifest.epoch() != epoch || exists(key)) {
+            if (manifest == null || manifest.epoch() != epoch || access.exists(key)) {
                 return false;
             }
             // If only the manifest is lost, the other partitions continue.
@@ -133,14 +132,6 @@ public final class StoreAudit {
                     });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private boolean exists(String key) throws IOException {
-        try {
-            return access.store().read(key, 0, 1).length > 0;
-        } catch (NoSuchFileException _) {
-            return false;
         }
     }
 

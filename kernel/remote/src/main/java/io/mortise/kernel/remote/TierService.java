@@ -4,6 +4,7 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -180,6 +181,25 @@ public final class TierService implements AutoCloseable {
         try (Registration _ = cycles.keepObjects()) {
             return new StoreAudit(access, access.metadata().image())
                     .check(new PackAudit(environment).run().missing());
+        } catch (IOException e) {
+            throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
+        }
+    }
+
+    /**
+     * Finds the records that giving up lost packs would cost. Blocks.
+     *
+     * @param abandonedGroup the group whose forced removal is examined, or null for all places
+     */
+    public LossPreview.Findings previewLoss(@Nullable Integer abandonedGroup) {
+        requireReady();
+        if (abandonedGroup != null
+                && JournalGroup.find(access.metadata().image(), abandonedGroup) == null) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE, "there is no journal group " + abandonedGroup);
+        }
+        try {
+            return new LossPreview(environment, abandonedGroup).run();
         } catch (IOException e) {
             throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
         }

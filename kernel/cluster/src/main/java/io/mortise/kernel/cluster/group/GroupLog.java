@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /**
  * One member's view of the log of a Raft group. The log does not interpret entries. An instance
@@ -92,6 +93,17 @@ public interface GroupLog extends AutoCloseable {
 
     /** The maximum size of an entry. */
     int MAX_ENTRY_BYTES = 3 << 20;
+
+    /** Returns the position of this member's last entry, committed or not. Thread-safe. */
+    Position lastPosition() throws IOException;
+
+    /**
+     * Passes the proposed entries from one index to another (inclusive) to a reader, committed or
+     * not. The reader may keep them. Thread-safe; may block.
+     *
+     * @throws IOException if this member does not have one of them
+     */
+    void read(long from, long to, BiConsumer<Position, ByteBuffer> reader) throws IOException;
 
     /**
      * Allows the log to delete the entries up to a checkpoint. It keeps those that another member

@@ -23,6 +23,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -34,6 +35,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -43,6 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -53,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -395,6 +399,37 @@ public final class RatisGroupLog implements GroupLog {
                     .end(
                             "the group refused an entry: "
                                     + (reply == null ? failure : reply.getException()));
+        }
+    }
+
+    private RaftLog openLog() throws IOException {
+        Running now = running;
+        if (now == null || !now.machine().hasStarted()) {
+            throw new IOException("its Raft log is not open");
+        }
+        return now.division().getRaftLog();
+    }
+
+    @Override
+    public Position lastPosition() throws IOException {
+        TermIndex last = openLog().getLastEntryTermIndex();
+        return last == null ? Position.NONE : new Position(last.getTerm(), last.getIndex());
+    }
+
+    @Override
+    public void read(long from, long to, BiConsumer<Position, ByteBuffer> reader)
+            throws IOException {
+        RaftLog log = openLog();
+        for (long index = from; index <= to; index++) {
+            LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                throw new IOException("its Raft log lacks entry " + index);
+            }
+            if (entry.hasStateMachineLogEntry()) {
+                reader.accept(
+                        new Position(entry.getTerm(), index),
+                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            }
         }
     }
 

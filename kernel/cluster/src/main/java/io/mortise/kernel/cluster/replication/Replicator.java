@@ -117,6 +117,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private final Metadata metadata;
     private final EntryApplier applier;
     private final CopySource copySource;
+    private final UnappliedBatches.Cache unapplied = new UnappliedBatches.Cache();
     private final ReplicaFaults faults;
     private final boolean copying;
     private final Set<Key> suspended;
@@ -173,7 +174,9 @@ public final class Replicator implements Replication, AutoCloseable {
         this.initial = checkpointer.written();
         this.suspended = faults.writes().suspendAtOpening(clock.nanoTime());
         this.applier =
-                new EntryApplier(replicas, suspended, this::applyMetadata, initial.progress());
+                new EntryApplier(
+                        new ReplicaOperations(replicas, suspended, this::applyMetadata),
+                        initial.progress());
         this.metadataLog =
                 new ReplicatedMetadataLog(local, () -> metadata().image().version(), this::submit);
         this.metadata = Metadata.open(metadataLog, scheduler, random);
@@ -324,6 +327,11 @@ public final class Replicator implements Replication, AutoCloseable {
         return faults.describeDamage(replicas);
     }
 
+    /** Returns true if a log of this node has known damage at or after an offset. */
+    public boolean isDamaged(LogId id, long offset) {
+        return faults.isDamaged(Key.of(id), offset);
+    }
+
     /** Names the logs that are {@linkplain #isSuspended suspended}, or returns null. */
     public @Nullable String suspendedLog() {
         List<Replica> logs =
@@ -366,6 +374,19 @@ public final class Replicator implements Replication, AutoCloseable {
     /** Returns the index of the last entry that this node has applied, or -1. */
     public long appliedIndex() {
         return applier.progress().position().index();
+    }
+
+    /**
+     * Returns the batches that this node has in its Raft log, but has not applied. May block.
+     *
+     * @throws IOException if this node is not a passive member of its group now
+     */
+    public UnappliedBatches unappliedBatches() throws IOException {
+        GroupLog log = group;
+        if (role != Role.PASSIVE || log == null) {
+            throw new IOException("it is opening or copying its logs");
+        }
+        return unapplied.read(log, applier.progress());
     }
 
     /** Returns the index of the last entry that the checkpoint covers, or -1. */

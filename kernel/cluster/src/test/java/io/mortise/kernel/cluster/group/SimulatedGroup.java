@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -254,6 +255,28 @@ public final class SimulatedGroup {
 
         Session(Member member) {
             this.member = member;
+        }
+
+        /** The simulation does not know which member has an uncommitted entry. */
+        @Override
+        public Position lastPosition() {
+            return member.commitIndex < 0
+                    ? Position.NONE
+                    : new Position(
+                            entries.get((int) member.commitIndex).term(), member.commitIndex);
+        }
+
+        @Override
+        public void read(long from, long to, BiConsumer<Position, ByteBuffer> reader) {
+            for (long index = from; index <= to; index++) {
+                Entry entry = entries.get((int) index);
+                byte[] data = entry.data();
+                if (data != null) {
+                    reader.accept(
+                            new Position(entry.term(), index),
+                            ByteBuffer.wrap(data).asReadOnlyBuffer());
+                }
+            }
         }
 
         @Override

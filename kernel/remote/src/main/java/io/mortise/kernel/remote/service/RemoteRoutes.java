@@ -62,6 +62,11 @@ final class RemoteRoutes {
                 _ -> require(service).check());
         router.route(
                 "POST",
+                "/remote/preview-loss",
+                Right.toBroker(Operation.ALTER),
+                call -> require(service).previewLoss(abandonedGroup(call.query("group"))));
+        router.route(
+                "POST",
                 "/remote/rebuild",
                 Right.toBroker(Operation.ALTER),
                 call ->
@@ -123,6 +128,10 @@ final class RemoteRoutes {
             answer.put("warning", warning);
         }
         return answer;
+    }
+
+    private static @Nullable Integer abandonedGroup(AdminCall.Query query) {
+        return query.has("group") ? (int) query.number("group", 0, 1, Integer.MAX_VALUE) : null;
     }
 
     private static Rebuild.Request rebuildRequest(BrokerTopics topics, AdminCall call) {

@@ -94,6 +94,15 @@ public interface SinkConnector extends Connector {
         return false;
     }
 
+    /**
+     * Returns true if the sink needs to know which records were published as retained MQTT
+     * messages. {@link SinkRecord#headers} of those then includes {@code m.r}, and never a client's
+     * own header with that name.
+     */
+    default boolean needsRetainFlag(Settings settings) {
+        return false;
+    }
+
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;

@@ -81,6 +81,29 @@ public interface SourceTask extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Returns the configs with which a missing topic can hold its copy of the external system's
+     * records. Called after the {@link #poll} that returned the topic's first record, unless {@link
+     * SourceConnector#topicConfig} has configs for it. The topic is created automatically, within
+     * the limits for such topics. {@code retention.ms} and {@code retention.bytes} apply only if
+     * they keep more than the broker's defaults.
+     *
+     * @return the topic configs, and optionally {@code partitions}
+     */
+    default Map<String, String> originConfig(String topic) throws Exception {
+        return Map.of();
+    }
+
+    /**
+     * Returns true if a record of the last {@link #poll} also becomes the retained MQTT message of
+     * its address, or clears that if its value is empty. Such a record is rejected if its topic and
+     * key are not an MQTT topic, if a header's name begins with {@code m.}, or if a record of that
+     * poll has a position.
+     */
+    default boolean isRetained(SourceRecord record) {
+        return false;
+    }
+
     /** Disconnects from the external system. {@link #start} may be called again afterwards. */
     void stop();
 

@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.Terminal;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -98,6 +99,7 @@ class ConnectAndMirrorMakerTest {
             config.storage.replication.factor=1
             plugin.discovery=service_load
             """;
+    private static final String GUIDE = "docs/migrating-from-kafka.md";
     private static final int MIRRORED = 500;
 
     @TempDir Path folder;
@@ -167,6 +169,93 @@ class ConnectAndMirrorMakerTest {
         }
     }
 
+    @Test
+    void theStepsOfTheGuideLoseNoRecordAndExposeNoAbortedOne() throws Exception {
+        broker.close();
+        broker =
+                new KafkaBroker(
+                        folder.resolve("moved"),
+                        Terminal.blocks(GUIDE, "yaml").getFirst()
+                                + "logs: {retentionCheckSeconds: 1}");
+        var orders = new TopicPartition("orders", 0);
+        try (var kafka = new ApacheKafka(FreePorts.next(), "log.retention.hours=2160");
+                Admin old =
+                        Admin.create(
+                                Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()));
+                Admin moved =
+                        Admin.create(
+                                Map.<String, Object>of("bootstrap.servers", broker.bootstrap()))) {
+            old.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+            writeOldTransactions(kafka.bootstrap());
+            List<String> committed = Stored.values(kafka.bootstrap(), "orders", "read_committed");
+            commit(old, orders, 10);
+
+            run(
+                    "org.apache.kafka.connect.mirror.MirrorMaker",
+                    Terminal.blocks(GUIDE, "properties")
+                                    .getFirst()
+                                    .replace("kafka.example.com:9092", kafka.bootstrap())
+                                    .replace("mortise.example.com:9092", broker.bootstrap())
+                            + "plugin.discovery=service_load");
+            await(() -> moved.listTopics().names().get().contains("orders"));
+            await(
+                    () ->
+                            Stored.values(broker.bootstrap(), "orders", "read_committed")
+                                    .contains(committed.getLast()));
+            // The group has read three transactions with their markers, of which one is aborted.
+            commit(old, orders, 3 * (MIRRORED + 1));
+            await(() -> committedOffset(moved, orders) > MIRRORED);
+
+            assertThat(committedOffset(moved, orders)).isLessThanOrEqualTo(2 * MIRRORED);
+            assertThat(Stored.values(broker.bootstrap(), "orders", "read_uncommitted"))
+                    .hasSize(3 * MIRRORED)
+                    .isEqualTo(committed);
+        }
+    }
+
+    /** Writes five transactions of 20 days ago, and aborts the second and the fourth. */
+    private static void writeOldTransactions(String bootstrap) {
+        long timestamp = System.currentTimeMillis() - TimeUnit.DAYS.toMillis(20);
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", bootstrap, "transactional.id", "payer"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.initTransactions();
+            for (int i = 0; i < 5; i++) {
+                producer.beginTransaction();
+                for (String value : numbered(i + "-", MIRRORED)) {
+                    var _ =
+                            producer.send(
+                                    new ProducerRecord<>("orders", 0, timestamp, null, value));
+                }
+                producer.flush();
+                if (i % 2 == 0) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+    }
+
+    private static void commit(Admin admin, TopicPartition partition, long offset)
+            throws Exception {
+        admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
+    private static long committedOffset(Admin admin, TopicPartition partition) throws Exception {
+        OffsetAndMetadata found =
+                admin.listConsumerGroupOffsets("billing")
+                        .partitionsToOffsetAndMetadata()
+                        .get()
+                        .get(partition);
+        return found == null ? -1 : found.offset();
+    }
+
     /** A topic with a config and records, and a group that has read them all. */
     private static void fill(String bootstrap) throws Exception {
         Map<String, Object> config = Map.of("bootstrap.servers", bootstrap);
@@ -202,17 +291,8 @@ class ConnectAndMirrorMakerTest {
                             .get()
                             .get(mirrored)
                             .offset();
-            await(
-                    () -> {
-                        var translated =
-                                admin.listConsumerGroupOffsets("billing")
-                                        .partitionsToOffsetAndMetadata()
-                                        .get()
-                                        .get(mirrored);
-                        return translated != null
-                                && translated.offset() > 0
-                                && translated.offset() <= end;
-                    });
+            await(() -> committedOffset(admin, mirrored) > 0);
+            assertThat(committedOffset(admin, mirrored)).isLessThanOrEqualTo(end);
         }
     }
 

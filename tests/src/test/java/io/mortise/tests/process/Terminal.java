@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Runs a page's commands in a folder where {@code ./mortise} is the built distribution. */
-final class Terminal implements AutoCloseable {
+public final class Terminal implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```");
 
@@ -27,7 +27,7 @@ final class Terminal implements AutoCloseable {
     }
 
     /** Returns the page's code blocks in a language, which is empty for commands. */
-    static List<String> blocks(String page, String language) throws IOException {
+    public static List<String> blocks(String page, String language) throws IOException {
         return BLOCK.matcher(Files.readString(Path.of(System.getProperty("mortise.root"), page)))
                 .results()
                 .filter(it -> it.group(1).equals(language))

@@ -7,8 +7,8 @@ import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
+import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.TopicId;
-import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Scheduler;
 
 /**
@@ -19,7 +19,7 @@ import io.mortise.spi.runtime.Scheduler;
  *     restored, or -1
  */
 public record ConnectorServices(
-        Topics topics,
+        BrokerTopics topics,
         AppendOrder order,
         Scheduler scheduler,
         Positions positions,
@@ -28,6 +28,7 @@ public record ConnectorServices(
         int restoredEpoch,
         ProcessorMemory memory,
         Formats formats,
+        RetainedRecords retained,
         WriteCounter writes) {
     /** Counts the records that sources and processors append. Thread-safe. */
     @FunctionalInterface
@@ -37,7 +38,7 @@ public record ConnectorServices(
 
     /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
-            Topics topics,
+            BrokerTopics topics,
             AppendOrder order,
             Scheduler scheduler,
             Positions positions,
@@ -45,6 +46,7 @@ public record ConnectorServices(
             BrokerMetrics metrics,
             int restoredEpoch,
             ProcessorMemory memory,
+            RetainedRecords retained,
             WriteCounter writes) {
         this(
                 topics,
@@ -56,6 +58,7 @@ public record ConnectorServices(
                 restoredEpoch,
                 memory,
                 new Formats(),
+                retained,
                 writes);
     }
 

@@ -6,14 +6,22 @@ import io.mortise.spi.broker.Topic;
 
 import java.time.Instant;
 
-/**
- * Detects results that retention will delete at once, because they carry the time of old events.
- */
+/** Detects records that retention will delete at once, because they carry an old timestamp. */
 final class OutputRetention {
     private OutputRetention() {}
 
-    /** Returns a warning if a record with this timestamp has expired, or else an empty string. */
-    static String warning(Topic topic, long timestampMillis, long nowMillis) {
+    /** Returns a warning if a processor's result has expired, or else an empty string. */
+    static String ofResult(Topic topic, long timestampMillis, long nowMillis) {
+        return warning("a result", "compute deleted results", topic, timestampMillis, nowMillis);
+    }
+
+    /** Returns a warning if a source's record has expired, or else an empty string. */
+    static String ofCopy(Topic topic, long timestampMillis, long nowMillis) {
+        return warning("a record", "copy deleted records", topic, timestampMillis, nowMillis);
+    }
+
+    private static String warning(
+            String subject, String remedy, Topic topic, long timestampMillis, long nowMillis) {
         long retentionMillis = Long.parseLong(topic.config("retention.ms"));
         if (retentionMillis < 0
                 || nowMillis - timestampMillis <= retentionMillis
@@ -21,9 +29,9 @@ final class OutputRetention {
                 || topic.config("message.timestamp.type").equals("LogAppendTime")) {
             return "";
         }
-        return ("a result has the timestamp %s, which is older than retention.ms of topic %s, so"
-                        + " it may be deleted at once. Raise retention.ms, and reset the"
-                        + " connector's positions to compute deleted results again")
-                .formatted(Instant.ofEpochMilli(timestampMillis), topic.name());
+        return ("%s has the timestamp %s, which is older than retention.ms of topic %s, so it may"
+                        + " be deleted at once. Raise retention.ms, and reset the connector's"
+                        + " positions to %s again")
+                .formatted(subject, Instant.ofEpochMilli(timestampMillis), topic.name(), remedy);
     }
 }

@@ -183,7 +183,7 @@ final class ProcessorCommit implements AutoCloseable {
         }
         long now = group.plugin().clock().wallMillis();
         for (Map.Entry<Topic, Long> each : oldest.entrySet()) {
-            String warning = OutputRetention.warning(each.getKey(), each.getValue(), now);
+            String warning = OutputRetention.ofResult(each.getKey(), each.getValue(), now);
             if (!warning.isEmpty()) {
                 LOG.warn("Connector {}: {}", definition.name(), warning);
                 progress.retentionWarning(warning);

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +39,7 @@ final class SinkSelection {
     private final List<String> filters;
     private final boolean describes;
     private final boolean needsPublisher;
+    private final boolean needsRetainFlag;
     private final RetainedClear retainedClear;
     private final AddressBuffer address = new AddressBuffer();
 
@@ -50,6 +52,7 @@ final class SinkSelection {
         this.describes = MqttFields.isUsedBy(group.settings().broker());
         var sink = (SinkConnector) group.connector();
         this.needsPublisher = sink.needsPublisher(group.settings().connector());
+        this.needsRetainFlag = sink.needsRetainFlag(group.settings().connector());
         this.retainedClear = sink.retainedClear(group.settings().connector());
     }
 
@@ -95,7 +98,10 @@ final class SinkSelection {
         SinkRecord selected =
                 describes ? copy(record, value, described(record, reserved.get())) : record;
         if (needsPublisher) {
-            selected = copy(selected, value, withPublisher(selected.headers(), reserved.get()));
+            selected = withReserved(selected, reserved.get(), PublisherIdentity::isHeader);
+        }
+        if (needsRetainFlag) {
+            selected = withReserved(selected, reserved.get(), HeaderNames.RETAINED::equals);
         }
         boolean clears =
                 value != null && value.length == 0 && has(reserved.get(), HeaderNames.RETAINED);
@@ -136,16 +142,17 @@ final class SinkSelection {
         return new String(address.bytes(), 0, address.length(), UTF_8);
     }
 
-    /** Replaces a client's own headers that claim an identity by those that the broker stored. */
-    private static List<Header> withPublisher(List<Header> own, List<Header> reserved) {
-        List<Header> headers = new ArrayList<>(own);
-        headers.removeIf(header -> PublisherIdentity.isHeader(header.name()));
+    /** Replaces a client's own headers with some reserved names by those that the broker stored. */
+    private static SinkRecord withReserved(
+            SinkRecord record, List<Header> reserved, Predicate<String> names) {
+        List<Header> headers = new ArrayList<>(record.headers());
+        headers.removeIf(header -> names.test(header.name()));
         for (Header header : reserved) {
-            if (PublisherIdentity.isHeader(header.name())) {
+            if (names.test(header.name())) {
                 headers.add(header);
             }
         }
-        return headers;
+        return copy(record, record.value(), headers);
     }
 
     private List<Header> described(SinkRecord record, List<Header> reserved) {

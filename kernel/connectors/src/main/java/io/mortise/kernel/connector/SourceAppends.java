@@ -11,10 +11,13 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Placement;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -26,11 +29,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Appends a source's records in batches, preserving their order within each partition. Headers are
- * treated as plain data regardless of their names. Confined to the task's thread, which blocks
- * under backpressure.
+ * treated as plain data regardless of their names, except in retained records, which have batches
+ * of their own. Confined to the task's thread, which blocks under backpressure.
  */
 final class SourceAppends implements AutoCloseable {
     private static final int FULL_BYTES = 256 * 1024;
@@ -46,6 +50,11 @@ final class SourceAppends implements AutoCloseable {
     private static final class Open {
         final ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(FULL_BYTES / 16);
         final BatchBuilder builder = new BatchBuilder();
+
+        /** All records of the batch if it has a {@link #store}, and otherwise empty. */
+        final List<Message> retained = new ArrayList<>(0);
+
+        @Nullable RetainedRecords store;
     }
 
     /**
@@ -59,7 +68,23 @@ final class SourceAppends implements AutoCloseable {
     }
 
     void add(Partition to, SourceRecord record) throws InterruptedException {
+        add(to, record, false);
+    }
+
+    /** Adds a record that is also a retained message. There must be no transaction. */
+    void addRetained(Partition to, SourceRecord record, Message message, RetainedRecords store)
+            throws InterruptedException {
+        Open batch = add(to, record, true);
+        batch.retained.add(message);
+        batch.store = store;
+    }
+
+    private Open add(Partition to, SourceRecord record, boolean retained)
+            throws InterruptedException {
         headers.clear();
+        if (retained) {
+            HeaderEncoder.write(headers, HeaderNames.RETAINED, new byte[0]);
+        }
         for (Header header : record.headers()) {
             HeaderEncoder.write(headers, header.name(), NullHeaders.valueOf(header));
         }
@@ -71,13 +96,19 @@ final class SourceAppends implements AutoCloseable {
                         value == null ? 0 : value.length,
                         headers.readableBytes());
         Open batch = open.get(to);
-        if (batch != null && batch.builder.sizeBytes() + most > FULL_BYTES) {
+        if (batch != null
+                && (batch.builder.sizeBytes() + most > FULL_BYTES
+                        || (batch.store != null) != retained)) {
             append(to, batch);
             batch = null;
         }
         if (batch == null) {
             batch = new Open();
-            batch.builder.begin(batch.bytes, transaction == null ? 0 : BatchFormat.TRANSACTIONAL);
+            batch.builder.begin(
+                    batch.bytes,
+                    retained
+                            ? BatchFormat.BROKER_BUILT
+                            : transaction == null ? 0 : BatchFormat.TRANSACTIONAL);
             open.put(to, batch);
         }
         batch.builder.append(
@@ -85,7 +116,8 @@ final class SourceAppends implements AutoCloseable {
                 key == null ? null : Unpooled.wrappedBuffer(key),
                 value == null ? null : Unpooled.wrappedBuffer(value),
                 headers,
-                record.headers().size());
+                record.headers().size() + (retained ? 1 : 0));
+        return batch;
     }
 
     /** Appends the open batches and blocks until all records meet their topics' durability. */
@@ -109,12 +141,12 @@ final class SourceAppends implements AutoCloseable {
             batch.builder.finish(transaction.producerId(), transaction.epoch());
         }
         var answer = new CompletableFuture<@Nullable Refusal>();
-        Refusal refusal = place(to, batch.bytes, answer);
+        Refusal refusal = place(to, batch, answer);
         while (refusal != null && refusal.reason() == Reason.BUSY) {
             var room = new CompletableFuture<Void>();
             to.onCapacity(Runnable::run, () -> room.complete(null));
             TaskGroup.await(room);
-            refusal = place(to, batch.bytes, answer);
+            refusal = place(to, batch, answer);
         }
         if (refusal != null) {
             throw refused(refusal);
@@ -125,19 +157,29 @@ final class SourceAppends implements AutoCloseable {
     }
 
     private @Nullable Refusal place(
-            Partition to, ByteBuf batch, CompletableFuture<@Nullable Refusal> answer) {
-        var result =
-                to.append(
-                        batch,
-                        -1,
-                        Partition.Origin.BROKER,
-                        AckLevel.DURABLE,
-                        Runnable::run,
-                        answer::complete);
-        if (result.refusal() == null) {
-            offsets.add(to, result.baseOffset(), result.endOffset());
+            Partition to, Open batch, CompletableFuture<@Nullable Refusal> answer) {
+        var placement = new Placement();
+        Supplier<Placement> append =
+                () -> {
+                    to.append(
+                            batch.bytes,
+                            -1,
+                            Partition.Origin.BROKER,
+                            AckLevel.DURABLE,
+                            Runnable::run,
+                            answer::complete,
+                            placement);
+                    return placement;
+                };
+        if (batch.store == null) {
+            var _ = append.get();
+        } else {
+            answers.addAll(batch.store.append(to, batch.retained, nowMillis, append));
         }
-        return result.refusal();
+        if (placement.refusal() == null) {
+            offsets.add(to, placement.baseOffset(), placement.endOffset());
+        }
+        return placement.refusal();
     }
 
     /**

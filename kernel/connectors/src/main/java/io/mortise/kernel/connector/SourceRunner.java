@@ -20,6 +20,9 @@ final class SourceRunner implements TaskRunner {
     private final TaskCounts counts;
     private final RejectedRecords rejected;
 
+    /** Stays until the task is restarted, and raises no alarm. */
+    private volatile String retentionWarning = "";
+
     SourceRunner(TaskGroup group, int index, SourceConnector connector) {
         this.group = group;
         this.index = index;
@@ -34,7 +37,13 @@ final class SourceRunner implements TaskRunner {
         thread.start(
                 () ->
                         new SourceWork(
-                                group, connector, group.context(index), thread, counts, rejected));
+                                group,
+                                connector,
+                                group.context(index),
+                                thread,
+                                counts,
+                                rejected,
+                                warning -> retentionWarning = warning));
     }
 
     @Override
@@ -71,6 +80,9 @@ final class SourceRunner implements TaskRunner {
             return error;
         }
         List<String> warnings = thread.warnings();
+        if (warnings.isEmpty()) {
+            return retentionWarning;
+        }
         int more = warnings.size() - WARNINGS_SHOWN;
         return more <= 0
                 ? String.join(". ", warnings)

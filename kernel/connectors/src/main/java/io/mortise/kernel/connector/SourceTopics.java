@@ -5,16 +5,22 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.kernel.routing.AddressBuffer;
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.Murmur2;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +36,9 @@ import java.util.function.Function;
  */
 final class SourceTopics {
     private static final String ANY_END = "*";
+    private static final Origins<RuntimeException> NO_ORIGINS = _ -> Map.of();
 
-    private final Topics topics;
+    private final BrokerTopics topics;
     private final TenantId tenant;
     private final List<String> allowed;
     private final Function<String, Map<String, String>> configs;
@@ -41,6 +48,11 @@ final class SourceTopics {
 
     /** The partition of that topic for records without a key. */
     private int keyless;
+
+    /** See {@link io.mortise.spi.connector.SourceTask#originConfig}. */
+    interface Origins<E extends Exception> {
+        Map<String, String> config(String topic) throws E;
+    }
 
     /** Thrown if a record cannot be written to any partition. */
     static final class UnroutableRecordException extends Exception {
@@ -60,7 +72,7 @@ final class SourceTopics {
      *     io.mortise.spi.connector.SourceConnector#topicConfig}
      */
     SourceTopics(
-            Topics topics,
+            BrokerTopics topics,
             TenantId tenant,
             List<String> allowed,
             Function<String, Map<String, String>> configs) {
@@ -77,6 +89,43 @@ final class SourceTopics {
                         name.endsWith(ANY_END) ? name.substring(0, name.length() - 1) : name);
     }
 
+    /**
+     * Returns a record as a retained message. Its address must belong to its topic, or a source
+     * could replace the retained messages of topics that it may not write.
+     */
+    static Message toRetained(SourceRecord record) throws UnroutableRecordException {
+        byte[] key = record.key();
+        boolean catchAll = TopicNames.keyIsAddress(record.topic());
+        var buffer = new AddressBuffer();
+        boolean valid =
+                buffer.set(
+                        record.topic().getBytes(UTF_8),
+                        catchAll,
+                        (target, index) -> System.arraycopy(key, 0, target, index, key.length),
+                        key == null ? -1 : key.length);
+        String address = new String(buffer.bytes(), 0, buffer.length(), UTF_8);
+        if (!valid
+                || AddressMapping.kind(address.split("/", -1)[0])
+                        != (catchAll ? AddressMapping.Kind.CATCH_ALL : AddressMapping.Kind.TOPIC)) {
+            throw new UnroutableRecordException(
+                    "it is retained, but its key does not form an MQTT topic that is stored there");
+        }
+        if (record.headers().stream()
+                .anyMatch(it -> it.name().startsWith(HeaderNames.RESERVED_PREFIX))) {
+            throw new UnroutableRecordException(
+                    "it is retained, but the name of a header begins with "
+                            + HeaderNames.RESERVED_PREFIX);
+        }
+        byte[] value = record.value();
+        return new Message(
+                Address.of(address),
+                value == null ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(value),
+                record.headers(),
+                (byte) 1,
+                true,
+                -1);
+    }
+
     /** Clears the cached topic, which may have been deleted or changed. */
     void lookAgain() {
         last = null;
@@ -90,9 +139,15 @@ final class SourceTopics {
      */
     TransactionalPartition place(SourceRecord record)
             throws UnroutableRecordException, InterruptedException {
+        return place(record, NO_ORIGINS);
+    }
+
+    /** Like {@link #place(SourceRecord)}, for a record that is a copy. */
+    <E extends Exception> TransactionalPartition place(SourceRecord record, Origins<E> origins)
+            throws UnroutableRecordException, InterruptedException, E {
         Topic topic = last;
         if (topic == null || !topic.name().equals(record.topic())) {
-            topic = topic(record.topic());
+            topic = topic(record.topic(), origins);
             last = topic;
             keyless = index(topic.name().getBytes(UTF_8), topic);
         }
@@ -139,6 +194,11 @@ final class SourceTopics {
 
     /** Returns a topic that may be written to, and creates it if it is missing. */
     Topic topic(String name) throws UnroutableRecordException, InterruptedException {
+        return topic(name, NO_ORIGINS);
+    }
+
+    private <E extends Exception> Topic topic(String name, Origins<E> origins)
+            throws UnroutableRecordException, InterruptedException, E {
         if (!allowed.isEmpty() && allowed.stream().noneMatch(it -> matches(it, name))) {
             throw new UnroutableRecordException(
                     "the connector may write to " + String.join(", ", allowed) + " only");
@@ -148,7 +208,7 @@ final class SourceTopics {
         }
         Topic found = topics.find(tenant, name);
         if (found == null) {
-            found = create(name);
+            found = create(name, origins);
         }
         if (found.internal()) {
             throw new UnroutableRecordException("the topic is internal to the broker");
@@ -162,22 +222,32 @@ final class SourceTopics {
                 : name.equals(allowed);
     }
 
-    private CompletionStage<Topic> asked(String name) {
-        Map<String, String> config = new HashMap<>(configs.apply(name));
-        if (config.isEmpty()) {
-            return topics.createAutomatically(tenant, name);
+    private <E extends Exception> CompletionStage<Topic> startCreation(
+            String name, Origins<E> origins) throws E {
+        Map<String, String> config = configs.apply(name);
+        if (!config.isEmpty()) {
+            return topics.create(spec(name, config));
         }
-        String partitions = config.remove("partitions");
-        int count = partitions == null ? -1 : Integer.parseInt(partitions);
-        return topics.create(new TopicSpec(tenant, name, count, config, false));
+        config = origins.config(name);
+        return config.isEmpty()
+                ? topics.createAutomatically(tenant, name)
+                : topics.createForCopy(spec(name, config));
     }
 
-    private Topic create(String name) throws UnroutableRecordException, InterruptedException {
+    private TopicSpec spec(String name, Map<String, String> withPartitions) {
+        Map<String, String> config = new HashMap<>(withPartitions);
+        String partitions = config.remove("partitions");
+        int count = partitions == null ? -1 : Integer.parseInt(partitions);
+        return new TopicSpec(tenant, name, count, config, false);
+    }
+
+    private <E extends Exception> Topic create(String name, Origins<E> origins)
+            throws UnroutableRecordException, InterruptedException, E {
         if (!TopicNames.legal(name)) {
             throw new UnroutableRecordException("the topic name is invalid");
         }
         try {
-            Topic created = TaskGroup.await(asked(name));
+            Topic created = TaskGroup.await(startCreation(name, origins));
             TaskGroup.await(created.opened());
             return created;
         } catch (RefusedException refused) {

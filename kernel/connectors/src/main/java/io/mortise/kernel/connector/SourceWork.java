@@ -12,6 +12,7 @@ import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The main loop of a source task: polls records, appends them, and commits them in one transaction
@@ -50,6 +52,17 @@ final class SourceWork implements TaskThread.Work {
     private final TransactionalProducer producer;
     private final SourceTask task;
     private final Conversion conversion;
+    private final Consumer<String> retentionWarnings;
+    private boolean hasWarnedOfRetention;
+
+    /**
+     * A polled record after its conversion.
+     *
+     * @param partition null if the record is dropped or rejected, and counts only for its position
+     * @param retained the record as a retained message, or null
+     */
+    private record Placed(
+            SourceRecord record, @Nullable Partition partition, @Nullable Message retained) {}
 
     SourceWork(
             TaskGroup group,
@@ -57,7 +70,9 @@ final class SourceWork implements TaskThread.Work {
             TaskContext context,
             TaskThread thread,
             TaskCounts counts,
-            RejectedRecords rejected) {
+            RejectedRecords rejected,
+            Consumer<String> retentionWarnings) {
+        this.retentionWarnings = retentionWarnings;
         this.group = group;
         this.context = context;
         this.thread = thread;
@@ -146,22 +161,22 @@ final class SourceWork implements TaskThread.Work {
 
     /** Writes polled records. Stops at the first invalid one, unless errors are tolerated. */
     private void carry(List<SourceRecord> records) throws Exception {
-        List<SourceRecord> made = new ArrayList<>(records.size());
-        List<Partition> places = new ArrayList<>(records.size());
+        List<Placed> placed = new ArrayList<>(records.size());
         Map<Stage, List<RejectedRecord>> misfits = new EnumMap<>(Stage.class);
-        thread.call(() -> place(records, made, places, misfits));
+        thread.call(() -> place(records, placed, misfits));
         boolean stop = !misfits.isEmpty() && !tolerant;
-        List<SourceRecord> carried = stop ? records.subList(0, places.size()) : records;
+        List<SourceRecord> carried = stop ? records.subList(0, placed.size()) : records;
         if (tolerant) {
             misfits.forEach(rejected::add);
         }
         if (!carried.isEmpty()) {
-            AppendedOffsets offsets = thread.call(() -> write(made, places));
+            AppendedOffsets offsets = thread.call(() -> write(placed));
+            checkRetention(placed);
             int passedOver = misfits.values().stream().mapToInt(List::size).sum();
             counts.written(carried.size() - (stop ? 0 : passedOver));
             thread.call(
                     () -> {
-                        task.committed(carried, () -> offsets.places(places));
+                        task.committed(carried, () -> offsets.places(partitions(placed)));
                         return true;
                     });
         }
@@ -181,21 +196,18 @@ final class SourceWork implements TaskThread.Work {
     /**
      * Converts each record and selects its partition.
      *
-     * @param made receives one record per input; a skipped record is included for its position
-     * @param places receives each record's partition, or null if the record is dropped or rejected
+     * @param placed receives one element for each record, up to the first that stops the task
      */
     private boolean place(
             List<SourceRecord> records,
-            List<SourceRecord> made,
-            List<@Nullable Partition> places,
+            List<Placed> placed,
             Map<Stage, List<RejectedRecord>> misfits)
-            throws InterruptedException {
+            throws Exception {
         topics.lookAgain();
+        boolean transactional = records.stream().anyMatch(it -> it.position() != null);
         for (SourceRecord record : records) {
             try {
-                SourceRecord converted = conversion.toTopic(record);
-                places.add(converted == null ? null : topics.place(converted));
-                made.add(converted == null ? record : converted);
+                placed.add(place(record, transactional));
             } catch (UnroutableRecordException | RecordConversionException misfit) {
                 Stage stage =
                         misfit instanceof RecordConversionException conversionFailure
@@ -206,11 +218,44 @@ final class SourceWork implements TaskThread.Work {
                 if (!tolerant) {
                     return false;
                 }
-                places.add(null);
-                made.add(record);
+                placed.add(new Placed(record, null, null));
             }
         }
         return true;
+    }
+
+    private Placed place(SourceRecord record, boolean transactional) throws Exception {
+        SourceRecord converted = conversion.toTopic(record);
+        if (converted == null) {
+            return new Placed(record, null, null);
+        }
+        Message retained = task.isRetained(record) ? SourceTopics.toRetained(converted) : null;
+        if (retained != null && transactional) {
+            throw new UnroutableRecordException("it is retained, but its poll has positions");
+        }
+        return new Placed(converted, topics.place(converted, task::originConfig), retained);
+    }
+
+    private static List<@Nullable Partition> partitions(List<Placed> placed) {
+        return placed.stream().<@Nullable Partition>map(Placed::partition).toList();
+    }
+
+    /** Warns once of a record that has expired. Of each run of records, it checks the first. */
+    private void checkRetention(List<Placed> placed) {
+        long now = context.plugin().clock().wallMillis();
+        Partition last = null;
+        for (int i = 0; i < placed.size() && !hasWarnedOfRetention; i++) {
+            Partition partition = placed.get(i).partition;
+            long timestamp = placed.get(i).record.timestampMillis();
+            if (partition != null && !partition.equals(last) && timestamp >= 0) {
+                last = partition;
+                String warning = OutputRetention.ofCopy(partition.topic(), timestamp, now);
+                if (!warning.isEmpty()) {
+                    hasWarnedOfRetention = true;
+                    retentionWarnings.accept(warning);
+                }
+            }
+        }
     }
 
     private static RejectedRecord rejected(SourceRecord record, String why) {
@@ -233,11 +278,11 @@ final class SourceWork implements TaskThread.Work {
     }
 
     /** Returns the last position of each source partition. */
-    private static Map<String, String> positions(List<SourceRecord> records) {
+    private static Map<String, String> positions(List<Placed> records) {
         Map<String, String> positions = new HashMap<>();
         SourcePosition last = null;
-        for (SourceRecord record : records) {
-            SourcePosition position = record.position();
+        for (Placed placed : records) {
+            SourcePosition position = placed.record.position();
             if (position != null) {
                 if (last != null && !last.partition().equals(position.partition())) {
                     positions.put(last.partition(), last.offset());
@@ -252,24 +297,23 @@ final class SourceWork implements TaskThread.Work {
     }
 
     /** Writes records and their positions, and blocks until both are durable. */
-    private AppendedOffsets write(List<SourceRecord> records, List<@Nullable Partition> places)
-            throws InterruptedException {
+    private AppendedOffsets write(List<Placed> records) throws InterruptedException {
         Map<String, String> positions = positions(records);
         if (positions.isEmpty()) {
-            return append(records, places, null);
+            return append(records, null);
         }
         Transaction transaction = TaskGroup.await(producer.begin());
         try {
             Set<PartitionKey> partitions = new LinkedHashSet<>();
             Partition last = null;
-            for (Partition place : places) {
-                if (place != null && !place.equals(last)) {
-                    partitions.add(PartitionKey.of(place));
-                    last = place;
+            for (Placed placed : records) {
+                if (placed.partition != null && !placed.partition.equals(last)) {
+                    partitions.add(PartitionKey.of(placed.partition));
+                    last = placed.partition;
                 }
             }
             TaskGroup.await(transaction.enlist(partitions));
-            AppendedOffsets offsets = append(records, places, transaction);
+            AppendedOffsets offsets = append(records, transaction);
             TaskGroup.await(transaction.commit(positions));
             return offsets;
         } finally {
@@ -277,17 +321,19 @@ final class SourceWork implements TaskThread.Work {
         }
     }
 
-    private AppendedOffsets append(
-            List<SourceRecord> records,
-            List<@Nullable Partition> places,
-            @Nullable Transaction transaction)
+    private AppendedOffsets append(List<Placed> records, @Nullable Transaction transaction)
             throws InterruptedException {
         long now = context.plugin().clock().wallMillis();
-        try (SourceAppends appends = new SourceAppends(transaction, now)) {
-            for (int i = 0; i < records.size(); i++) {
-                Partition place = places.get(i);
-                if (place != null) {
-                    appends.add(place, records.get(i));
+        try (var appends = new SourceAppends(transaction, now)) {
+            for (Placed placed : records) {
+                if (placed.partition != null && placed.retained != null) {
+                    appends.addRetained(
+                            placed.partition,
+                            placed.record,
+                            placed.retained,
+                            group.services().retained());
+                } else if (placed.partition != null) {
+                    appends.add(placed.partition, placed.record);
                 }
             }
             AppendedOffsets offsets = appends.finish();

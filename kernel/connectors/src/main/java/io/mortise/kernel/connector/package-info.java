@@ -5,9 +5,9 @@
  * This package reads the log for the tasks, retries failures with backoff and writes dead letters.
  *
  * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
- * {@code delivery.append}, {@code delivery.message}, {@code delivery.read}, {@code metadata},
- * {@code metrics}, {@code partition}, {@code position}, {@code record}, {@code routing} and {@code
- * runtime}.
+ * {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code delivery.publish},
+ * {@code delivery.read}, {@code metadata}, {@code metrics}, {@code partition}, {@code position},
+ * {@code record}, {@code routing}, {@code runtime} and {@code topic}.
  *
  * <ul>
  *   <li>A sink that stores its positions in the external system writes each record exactly once,

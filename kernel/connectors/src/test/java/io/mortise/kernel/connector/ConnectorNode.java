@@ -189,6 +189,7 @@ final class ConnectorNode implements AutoCloseable {
                         brokerMetrics,
                         restoredEpoch,
                         memory,
+                        new RetainedRecords(() -> null, scheduler),
                         (_, _, _) -> {});
         runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
     }

@@ -15,6 +15,7 @@ import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.read.LogReads;
+import io.mortise.kernel.partition.retention.ExpiredAppends;
 import io.mortise.kernel.partition.retention.ExtentThinning;
 import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.retention.RetentionHolds;
@@ -61,6 +62,7 @@ final class PartitionLog
     private final RetentionHolds holds;
     private final TieredLog tier;
     private final AppendCounter appended = new AppendCounter();
+    private final ExpiredAppends expired = new ExpiredAppends();
     private final AdvanceListeners listeners = new AdvanceListeners(this);
     private final @Nullable Replica replica;
     private volatile @Nullable Runnable readWatcher;
@@ -260,7 +262,7 @@ final class PartitionLog
             return placement.refused(refusal);
         }
         state.append(batches, null, expectedLeaderEpoch, level, executor, callback, placement);
-        return countRecords(placement, batches.readableBytes());
+        return countRecords(placement, batches, batches.readableBytes());
     }
 
     @Override
@@ -282,7 +284,7 @@ final class PartitionLog
         } else {
             placement.refused(refusal);
         }
-        return countRecords(placement, BatchStub.wholeBytes(stub, 0));
+        return countRecords(placement, stub, BatchStub.wholeBytes(stub, 0));
     }
 
     @Override
@@ -343,9 +345,10 @@ final class PartitionLog
         return appended;
     }
 
-    private boolean countRecords(Placement placement, int bytes) {
+    private boolean countRecords(Placement placement, ByteBuf batches, int bytes) {
         if (placement.refusal() == null && !placement.duplicate()) {
             appended.add(placement.endOffset() - placement.baseOffset(), bytes);
+            expired.check(info, batches, context.clock().wallMillis());
         }
         return count(placement, bytes);
     }

@@ -247,6 +247,30 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
         return mine;
     }
 
+    /**
+     * Creates a topic automatically for the copy of another system's topic. A retention in the
+     * specification applies only if it keeps more than the default.
+     */
+    public CompletionStage<Topic> createForCopy(TopicSpec origin) {
+        if (automaticSpecs.apply(origin.tenant(), origin.name()) != null) {
+            return createAutomatically(origin.tenant(), origin.name());
+        }
+        var defaults = new TopicConfigs(Map.of(), policy.defaults());
+        Map<String, String> configs = new HashMap<>(TopicConfigs.checked(origin.configs()));
+        for (TopicConfigKey key :
+                List.of(TopicConfigKey.RETENTION_MS, TopicConfigKey.RETENTION_BYTES)) {
+            long kept = Long.parseLong(defaults.inForce(key));
+            // Without a limit, the value is -1, which is the highest without a sign.
+            configs.computeIfPresent(
+                    key.key,
+                    (_, value) ->
+                            Long.compareUnsigned(Long.parseLong(value), kept) > 0 ? value : null);
+        }
+        var spec =
+                new TopicSpec(origin.tenant(), origin.name(), origin.partitions(), configs, false);
+        return opened(image -> decisions.createAutomatically(image, newId(), spec));
+    }
+
     @Override
     public boolean isQuotaReached(TenantId tenant) {
         return metadata.exceedsPartitionQuota(tenant, defaultPartitions());

@@ -27,6 +27,7 @@ final class KafkaSource implements SourceConnector {
     static final String PATTERN = "source.topics.pattern";
     static final String TOPIC = "topic";
     static final String PARTITION = "partition";
+    static final String CONFIGS = "topic.configs";
     static final String BEGIN = "begin";
     static final String MAX_AGE = "max.age.ms";
 
@@ -66,9 +67,18 @@ final class KafkaSource implements SourceConnector {
                 Setting.text(
                                 PARTITION,
                                 "Whether to partition by key or keep the remote partition number."
-                                        + " The latter needs equal partition counts.")
+                                        + " With the latter, a new topic gets the remote topic's"
+                                        + " partitions.")
                         .oneOf("key", "same")
                         .orElse("key")
+                        .in("Records"));
+        settings.add(
+                Setting.text(
+                                CONFIGS,
+                                "What a new topic adopts from the remote one: a longer retention,"
+                                        + " or also its compaction and max.message.bytes.")
+                        .oneOf("retention", "all")
+                        .orElse("retention")
                         .in("Records"));
         settings.add(
                 Setting.text(

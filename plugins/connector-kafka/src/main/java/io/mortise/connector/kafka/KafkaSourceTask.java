@@ -3,6 +3,7 @@
 package io.mortise.connector.kafka;
 
 import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
@@ -10,6 +11,8 @@ import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
 
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -21,6 +24,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,12 +32,14 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -56,6 +62,9 @@ final class KafkaSourceTask implements SourceTask {
     private final long maxAgeMillis;
     private final FetchLimit fetchLimit;
     private final Map<TopicPartition, Position> next = new HashMap<>();
+
+    /** The selected remote topics, including those whose partitions other tasks read. */
+    private final Map<String, Integer> partitionCounts = new HashMap<>();
 
     /** The unreported positions that no record carries: of new partitions and skipped records. */
     private final List<SourcePosition> found = new ArrayList<>();
@@ -169,10 +178,12 @@ final class KafkaSourceTask implements SourceTask {
         looked = context.plugin().clock().nanoTime();
         Map<String, String> ids = topicIds();
         Set<TopicPartition> mine = new HashSet<>();
+        partitionCounts.clear();
         consumer.listTopics()
                 .forEach(
                         (topic, partitions) -> {
                             if (ids.containsKey(topic) && wanted(topic)) {
+                                partitionCounts.put(topic, partitions.size());
                                 for (PartitionInfo each : partitions) {
                                     mine.add(new TopicPartition(topic, each.partition()));
                                 }
@@ -342,13 +353,63 @@ final class KafkaSourceTask implements SourceTask {
     private SourceRecord incoming(
             ConsumerRecord<byte[], byte[]> record, List<Header> headers, SourcePosition position) {
         return new SourceRecord(
-                settings.text(KafkaSource.TOPIC).replace("${topic}", record.topic()),
+                localName(record.topic()),
                 samePartition ? record.partition() : -1,
                 record.timestamp(),
                 record.key(),
                 record.value(),
                 headers,
                 position);
+    }
+
+    private String localName(String remoteTopic) {
+        return settings.text(KafkaSource.TOPIC).replace("${topic}", remoteTopic);
+    }
+
+    @Override
+    public Map<String, String> originConfig(String topic) throws Exception {
+        List<String> origins =
+                partitionCounts.keySet().stream()
+                        .filter(it -> localName(it).equals(topic))
+                        .toList();
+        if (origins.isEmpty()) {
+            return Map.of(); // A transform has changed the name.
+        }
+        Map<String, String> config =
+                RemoteConfigs.of(
+                        describeConfigs(origins), settings.text(KafkaSource.CONFIGS).equals("all"));
+        if (samePartition) {
+            int partitions = origins.stream().mapToInt(partitionCounts::get).max().orElseThrow();
+            config.put("partitions", Integer.toString(partitions));
+        }
+        return config;
+    }
+
+    /** Returns nothing if the remote cluster does not reveal the configs. */
+    private Collection<Config> describeConfigs(List<String> topics) throws Exception {
+        List<ConfigResource> resources =
+                topics.stream()
+                        .map(it -> new ConfigResource(ConfigResource.Type.TOPIC, it))
+                        .toList();
+        var options = new DescribeConfigsOptions().timeoutMs(TIMEOUT_MILLIS);
+        try {
+            return Cluster.ask(
+                    Cluster.config(settings, KafkaSource.CONSUMER),
+                    admin -> admin.describeConfigs(resources, options).all().get().values());
+        } catch (ExecutionException e) {
+            Exception explained = Cluster.explain(e);
+            if (explained instanceof RetriableException
+                    || explained instanceof InterruptedException) {
+                throw explained;
+            }
+            LOG.warn(
+                    "Connector {}: cannot read the configs of {}, so the copy gets the default"
+                            + " retention. Allow DescribeConfigs there. {}",
+                    context.connector(),
+                    topics,
+                    explained.getMessage());
+            return List.of();
+        }
     }
 
     @Override

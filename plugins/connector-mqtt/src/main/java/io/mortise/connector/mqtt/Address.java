@@ -20,7 +20,10 @@ record Address(String topic, @Nullable String key) {
     static Address of(String mqttTopic) {
         int slash = mqttTopic.indexOf('/');
         String first = slash < 0 ? mqttTopic : mqttTopic.substring(0, slash);
-        if (!first.matches("[a-zA-Z0-9._-]{1,249}") || first.equals(".") || first.equals("..")) {
+        if (!first.matches("[a-zA-Z0-9._-]{1,249}")
+                || first.equals(".")
+                || first.equals("..")
+                || first.equals(WHOLE)) {
             return new Address(WHOLE, mqttTopic);
         }
         return new Address(first, slash < 0 ? null : mqttTopic.substring(slash + 1));

@@ -40,6 +40,10 @@ final class MqttSink implements SinkConnector {
                         .oneOf("1", "2")
                         .orElse("1")
                         .in("Messages"));
+        settings.add(
+                Setting.flag(Remote.RETAIN, "Keeps the retain flag of each message.")
+                        .orElse("false")
+                        .in("Messages"));
         settings.add(UnsupportedHeaders.SETTING.in("Messages"));
         return settings;
     }
@@ -76,6 +80,11 @@ final class MqttSink implements SinkConnector {
     @Override
     public boolean needsOffsetOrder(Settings settings) {
         return false;
+    }
+
+    @Override
+    public boolean needsRetainFlag(Settings settings) {
+        return settings.flag(Remote.RETAIN);
     }
 
     @Override

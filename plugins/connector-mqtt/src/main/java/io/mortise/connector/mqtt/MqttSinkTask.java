@@ -13,6 +13,7 @@ import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
@@ -223,6 +224,9 @@ final class MqttSinkTask implements SinkTask {
         var message = new MqttMessage(record.value() == null ? new byte[0] : record.value());
         message.setQos(Integer.parseInt(settings.text(Remote.QOS)));
         List<Header> headers = new ArrayList<>(record.headers());
+        message.setRetained(
+                settings.flag(Remote.RETAIN)
+                        && headers.removeIf(it -> it.name().equals(HeaderNames.RETAINED)));
         if (settings.has(Remote.BRIDGE)) {
             headers.add(new Header(Remote.CARRIED, settings.text(Remote.BRIDGE).getBytes(UTF_8)));
         }

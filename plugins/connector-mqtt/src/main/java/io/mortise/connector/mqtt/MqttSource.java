@@ -43,6 +43,13 @@ final class MqttSource implements SourceConnector {
                         .between(1, 4_294_967_295L)
                         .orElse("604800")
                         .in("Messages"));
+        settings.add(
+                Setting.flag(
+                                Remote.RETAIN,
+                                "Keeps the retain flag, and so copies the retained messages too."
+                                        + " The source then has one task.")
+                        .orElse("false")
+                        .in("Messages"));
         return settings;
     }
 
@@ -56,10 +63,10 @@ final class MqttSource implements SourceConnector {
         return Guarantee.AT_LEAST_ONCE;
     }
 
-    /** Uses the maximum number of tasks, which use one shared subscription. */
+    /** Several tasks use one shared subscription, which gets no stored retained messages. */
     @Override
     public int tasks(Settings settings, int most) {
-        return most;
+        return settings.flag(Remote.RETAIN) ? 1 : most;
     }
 
     @Override

@@ -24,8 +24,11 @@ import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -44,6 +47,8 @@ final class MqttSourceTask implements SourceTask {
     private final String shareName;
     private final String clientId;
     private final boolean shared;
+    private final boolean keepsRetainFlag;
+    private final Set<SourceRecord> retained = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Arrived> polled = new ArrayList<>();
     private @Nullable Connection connection;
 
@@ -58,6 +63,7 @@ final class MqttSourceTask implements SourceTask {
         settings = context.settings();
         shareName = Remote.name(context);
         shared = context.count() > 1;
+        keepsRetainFlag = settings.flag(Remote.RETAIN);
         clientId = Remote.clientId(context);
     }
 
@@ -80,6 +86,7 @@ final class MqttSourceTask implements SourceTask {
                             shared ? "$share/" + shareName + "/" + filter : filter, QOS);
             subscription.setNoLocal(!shared); // MQTT 5.0, 3.8.3.1: not for shared ones
             subscription.setRetainHandling(1);
+            subscription.setRetainAsPublished(keepsRetainFlag);
             int refusal = Remote.refusal(opened.client.subscribe(subscription));
             if (refusal != 0) {
                 throw new MqttException(refusal);
@@ -104,18 +111,27 @@ final class MqttSourceTask implements SourceTask {
             return records;
         }
         polled.clear();
+        retained.clear();
         polled.add(first);
         open.arrived.drainTo(polled, MAX_MESSAGES - 1);
         open.room.release(polled.stream().mapToInt(Arrived::bytes).sum());
         for (Arrived each : polled) {
             if (!isOurs(each.message())) {
                 records.add(record(each));
+                if (keepsRetainFlag && each.message().isRetained()) {
+                    retained.add(records.getLast());
+                }
             }
         }
         if (records.isEmpty()) {
             committed(records);
         }
         return records;
+    }
+
+    @Override
+    public boolean isRetained(SourceRecord record) {
+        return retained.contains(record);
     }
 
     private boolean isOurs(MqttMessage message) {

@@ -29,6 +29,7 @@ final class Remote {
     static final String LOCAL = "local.prefix";
     static final String REMOTE = "remote.prefix";
     static final String BRIDGE = "bridge.name";
+    static final String RETAIN = "retain";
 
     /** The User Property and record header that names the bridge that forwarded a message. */
     static final String CARRIED = "mortise-bridge";

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
 import io.mortise.kernel.connector.ProcessorMemory;
+import io.mortise.kernel.connector.RetainedRecords;
 import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -60,6 +61,12 @@ public final class ConnectorService implements NodeService {
                                 ProcessorMemory.shareOf(core.memory().stateLimitBytes()),
                                 node.positions()::heapBytes,
                                 core.memory()::admit),
+                        new RetainedRecords(
+                                () ->
+                                        node.recovered().getAsBoolean()
+                                                ? node.sessions().copies()
+                                                : null,
+                                environment.scheduler()),
                         node.writers()::add);
         var secrets =
                 new SecretReferences(

@@ -4,7 +4,7 @@
  * Removes records by age, size or request, and keeps those that readers hold.
  *
  * <p>Imports {@code partition.core}, {@code partition.engine}, {@code partition.lifecycle}, {@code
- * partition.read}, {@code partition.settings} and {@code runtime}.
+ * partition.read}, {@code partition.settings}, {@code record} and {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.partition.retention;

@@ -207,7 +207,7 @@ public final class ConnectorBroker implements AutoCloseable {
         publish(mqttTopic, "", true);
     }
 
-    private void publish(String mqttTopic, String payload, boolean retain) {
+    public void publish(String mqttTopic, String payload, boolean retain) {
         Mqtt5BlockingClient open = mqtt;
         if (open == null) {
             open =

@@ -1,0 +1,64 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Derives the configs of a local topic from those of the remote topics that are copied to it. */
+final class RemoteConfigs {
+    /** The timestamp type is absent, because {@code LogAppendTime} would replace the originals. */
+    private static final List<String> COPIED =
+            List.of(
+                    "cleanup.policy",
+                    "delete.retention.ms",
+                    "min.compaction.lag.ms",
+                    "max.compaction.lag.ms",
+                    "min.cleanable.dirty.ratio",
+                    "max.message.bytes");
+
+    private static final long UNLIMITED = -1;
+
+    private RemoteConfigs() {}
+
+    /**
+     * Returns the configs that keep every record for as long as its remote topic does.
+     *
+     * @param all true to adopt the other configs too, if there is only one remote topic. The keys
+     *     of several ones must not replace each other
+     */
+    static Map<String, String> of(Collection<Config> remote, boolean all) {
+        Map<String, String> configs = new HashMap<>();
+        for (String retention : List.of("retention.ms", "retention.bytes")) {
+            remote.stream()
+                    .map(it -> effective(it, retention))
+                    .max(Long::compareUnsigned)
+                    .ifPresent(it -> configs.put(retention, Long.toString(it)));
+        }
+        if (all && remote.size() == 1) {
+            for (String name : COPIED) {
+                ConfigEntry entry = remote.iterator().next().get(name);
+                if (entry != null && entry.value() != null) {
+                    configs.put(name, entry.value());
+                }
+            }
+        }
+        return configs;
+    }
+
+    /** A topic that is only compacted ignores its retention. */
+    private static long effective(Config topic, String retention) {
+        ConfigEntry policy = topic.get("cleanup.policy");
+        ConfigEntry limit = topic.get(retention);
+        boolean deletes =
+                policy == null || policy.value() == null || policy.value().contains("delete");
+        return deletes && limit != null && limit.value() != null
+                ? Math.max(UNLIMITED, Long.parseLong(limit.value()))
+                : UNLIMITED;
+    }
+}

@@ -19,11 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.IntStream;
 
 /**
@@ -34,9 +36,13 @@ import java.util.stream.IntStream;
 @Tag("deep")
 @Tag("no-rerun")
 class RollingUpgradeTest {
-    private static final String PREVIOUS_COMMIT = "2212b56e";
-    private static final String RAISED =
-            " to " + FeatureLevel.LATEST.formatVersion() + "; earlier releases cannot open it";
+    private static final String PREVIOUS_COMMIT = "825918c28";
+    private static final String PREVIOUS_VERSION = "0.8.0-SNAPSHOT";
+    private static final FeatureLevel PREVIOUS_LEVEL = FeatureLevel.of(16);
+
+    /** False while this build has the formats of the previous release, which can then return. */
+    private static final boolean RAISES_FORMAT =
+            FeatureLevel.LATEST.formatVersion() > PREVIOUS_LEVEL.formatVersion();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -66,25 +72,29 @@ class RollingUpgradeTest {
             restart(cluster, run, first, current);
             restart(cluster, run, second, current);
             restart(cluster, run, last, previous); // The new release must lead meanwhile.
-            assertThat(cluster.node(first).command("cluster", "status"))
-                    .contains("feature level 8", "node " + last + " runs the older release");
+            if (FeatureLevel.LATEST != PREVIOUS_LEVEL) {
+                assertThat(cluster.node(first).command("cluster", "status"))
+                        .contains(
+                                "feature level " + PREVIOUS_LEVEL.number(),
+                                "node " + last + " runs the older release");
+            }
 
             int undone = cluster.awaitActive() == first ? first : second;
             restart(cluster, run, undone, previous);
             restart(cluster, run, undone, current);
             restart(cluster, run, last, current);
-            Path properties = cluster.node(last).data().resolve("meta.properties");
-            cluster.await(
-                    "the new format version", () -> cluster.node(last).log().contains(RAISED));
-            assertThat(properties)
-                    .content()
-                    .contains("format.version=" + FeatureLevel.LATEST.formatVersion());
+            awaitLatestFormat(cluster, last);
+            if (!RAISES_FORMAT) {
+                restart(cluster, run, last, previous);
+            }
             run.stopAndCheck();
 
-            cluster.stop(last);
-            cluster.node(last).installFrom(previous);
-            assertThat(cluster.node(last).launch().waitFor()).isEqualTo(1);
-            assertThat(cluster.node(last).log()).contains("use a newer version");
+            if (RAISES_FORMAT) {
+                cluster.stop(last);
+                cluster.node(last).installFrom(previous);
+                assertThat(cluster.node(last).launch().waitFor()).isEqualTo(1);
+                assertThat(cluster.node(last).log()).contains("use a newer version");
+            }
         }
     }
 
@@ -105,11 +115,11 @@ class RollingUpgradeTest {
             order.addAll(membersFirst ? 3 : 0, brokerNodes);
 
             for (int id : order) {
-                assertThat(cluster.node(0).log()).doesNotContain(RAISED);
+                assertThat(formatVersion(cluster, 0)).isEqualTo(PREVIOUS_LEVEL.formatVersion());
                 restart(cluster, run, id, current);
             }
 
-            cluster.await("the new format version", () -> cluster.node(0).log().contains(RAISED));
+            awaitLatestFormat(cluster, 0);
             run.beginBurst();
             int last = cluster.awaitInSync();
             cluster.kill(last);
@@ -161,6 +171,23 @@ class RollingUpgradeTest {
         }
     }
 
+    private static void awaitLatestFormat(ClusterProcesses cluster, int id)
+            throws InterruptedException {
+        cluster.await(
+                "the format version of this build",
+                () -> formatVersion(cluster, id) == FeatureLevel.LATEST.formatVersion());
+    }
+
+    private static int formatVersion(ClusterProcesses cluster, int id) {
+        var properties = new Properties();
+        try (var in = Files.newInputStream(cluster.node(id).data().resolve("meta.properties"))) {
+            properties.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Integer.parseInt(properties.getProperty("format.version"));
+    }
+
     /** Follows the manual's procedure for one node. */
     private static void restart(ClusterProcesses cluster, FaultRun run, int id, Path home)
             throws Exception {
@@ -187,6 +214,6 @@ class RollingUpgradeTest {
         try (var build = new ChildProcess(builder, null, Duration.ofMinutes(20))) {
             build.succeeds();
         }
-        return tree.resolve("distribution/target/mortise-0.7.0-SNAPSHOT");
+        return tree.resolve("distribution/target/mortise-" + PREVIOUS_VERSION);
     }
 }

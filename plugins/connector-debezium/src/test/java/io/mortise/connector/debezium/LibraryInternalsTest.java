@@ -34,6 +34,9 @@ class LibraryInternalsTest {
                     BinlogListeners, io.debezium.connector.mariadb.MariaDbChangeEventSourceFactory, connectionFactory, MainConnectionProvidingConnectionFactory
                     BinlogListeners, io.debezium.jdbc.DefaultMainConnectionProvidingConnectionFactory, newConnection(), JdbcConnection
                     BinlogListeners, io.debezium.jdbc.JdbcConnection, connection(), Connection
+                    CorrectingDdlParser, io.debezium.connector.binlog.BinlogDatabaseSchema, ddlParser, DdlParser
+                    CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema, schemasByTableId, SchemasByTableId
+                    CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema$SchemasByTableId, values, ConcurrentMap
                     ZeroDates, com.github.shyiko.mysql.binlog.BinaryLogClient, eventDeserializer, EventDeserializer
                     ZeroDates, com.github.shyiko.mysql.binlog.event.deserialization.AbstractRowsEventDataDeserializer, tableMapEventByTableId, Map
                     ZeroDates, io.debezium.connector.binlog.event.RowDeserializers$WriteRowsDeserializer, eventProcessingFailureHandlingMode, EventProcessingFailureHandlingMode

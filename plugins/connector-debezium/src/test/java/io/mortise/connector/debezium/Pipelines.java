@@ -4,6 +4,7 @@ package io.mortise.connector.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -41,6 +42,8 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class Pipelines implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper EXACT_JSON =
+            new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
     private static final String[] PLUGINS = {
         "connector-debezium", "connector-jdbc", "connector-mongodb", "connector-s3"
     };
@@ -230,6 +233,29 @@ final class Pipelines implements AutoCloseable {
                     return expected.equals(last.get());
                 },
                 () -> "expected " + expected + " but found " + last + "; connectors: " + states);
+    }
+
+    /** Stops a connector and starts it again, so that it resumes from its stored position. */
+    void restart(String connector) throws IOException {
+        broker.request("POST", "/connectors/" + connector + "/pause", null);
+        broker.awaitState(connector, "PAUSED");
+        broker.request("POST", "/connectors/" + connector + "/resume", null);
+    }
+
+    /** Returns the values of a topic as soon as it has at least {@code count} records. */
+    List<JsonNode> awaitValues(String topic, int count) throws IOException {
+        List<JsonNode> values = new ArrayList<>();
+        try {
+            for (var record : broker.read(topic, count)) {
+                values.add(EXACT_JSON.readTree(record.value()));
+            }
+        } catch (AssertionError missing) {
+            for (String name : connectors) {
+                missing.addSuppressed(new AssertionError(name + ": " + broker.status(name)));
+            }
+            throw missing;
+        }
+        return values;
     }
 
     void awaitRejected(String connector, long count) {

@@ -134,7 +134,6 @@ class TypeMatrixTest {
         pipelines.execute(
                 source, "UPDATE " + name + " SET revision = 1000 WHERE id = " + ORDINARY_ROW);
         assertCopies(source, name, table.comparisons());
-        // Change capture of MariaDB parses the definitions of all tables, and would fail at inet4.
         pipelines.deleteConnectors();
         pipelines.execute(source, "DROP TABLE " + name);
     }

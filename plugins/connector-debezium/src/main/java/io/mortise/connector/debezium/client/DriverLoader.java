@@ -16,6 +16,7 @@ final class DriverLoader extends DriverClassLoader {
     private static final List<String> USERS =
             List.of(
                     "io.debezium.",
+                    "io.mortise.connector.debezium.binlog.",
                     "io.mortise.connector.debezium.columns.",
                     JournalSchemaHistory.class.getName());
 

@@ -54,6 +54,13 @@ public final class Failures {
                             "change capture does not support MariaDB's inet4 and inet6: change the"
                                     + " type of the column, or poll with connector-jdbc"),
                     new Known(
+                            "DDL statement couldn't be parsed",
+                            false,
+                            "if the statement changes no column, set"
+                                    + " schema.history.internal.skip.unparseable.ddl=true;"
+                                    + " otherwise start the connector once with"
+                                    + " snapshot.mode=always, or leave the table out"),
+                    new Known(
                             "Failed to properly convert data value",
                             false,
                             "leave the column out with column.exclude.list, or set"
@@ -130,7 +137,7 @@ public final class Failures {
                             "schema isn't known to this connector|history topic is missing",
                             false,
                             "set snapshot.mode=recovery once to read the definitions of the tables"
-                                    + " again"));
+                                    + " again, or snapshot.mode=always to copy their rows too"));
 
     private static final Known LONG_INTERVAL =
             new Known(

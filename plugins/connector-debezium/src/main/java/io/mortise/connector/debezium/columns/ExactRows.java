@@ -27,6 +27,7 @@ import io.mortise.connector.debezium.client.TableDefinitions;
 import java.io.Serializable;
 import java.nio.charset.Charset;
 import java.sql.Types;
+import java.time.LocalDateTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -151,6 +152,15 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
                         "has a date with a zero month or day, or another invalid date, which is"
                                 + " published as null, or as a default if the column is NOT NULL;"
                                 + " time.precision.mode=isostring keeps such dates");
+            } else if (row[i] instanceof Float single && column.jdbcType() == Types.DOUBLE) {
+                // A REAL that was declared with sql_mode=REAL_AS_FLOAT. Widening would add digits.
+                row[i] = Double.valueOf(single.toString());
+            } else if (row[i] instanceof LocalDateTime && column.jdbcType() == Types.DATE) {
+                reportOnce(
+                        table,
+                        column,
+                        "is published without its time, because it was declared as DATE with"
+                                + " sql_mode=ORACLE; declare it as DATETIME");
             } else if (row[i] instanceof Number number && hasLabels(column)) {
                 row[i] = labels(table, column, number.longValue());
             }

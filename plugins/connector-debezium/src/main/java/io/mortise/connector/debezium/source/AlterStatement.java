@@ -14,18 +14,6 @@ import java.util.Set;
 /** Finds the clauses of an ALTER TABLE or RENAME TABLE of MySQL or MariaDB that change rows. */
 final class AlterStatement extends StatementParser {
     private static final Set<String> CLAUSE_END = Set.of(",", ")");
-    private static final Set<String> NOT_COLUMNS =
-            Set.of(
-                    "index",
-                    "key",
-                    "constraint",
-                    "primary",
-                    "unique",
-                    "foreign",
-                    "fulltext",
-                    "spatial",
-                    "check",
-                    "partition");
 
     /** The words of a column's definition that give the existing rows a value. */
     private static final Set<String> FILLING =
@@ -199,18 +187,10 @@ final class AlterStatement extends StatementParser {
     private static String family(String type) {
         return type.replaceFirst("^(tiny|small|medium|big|long|var)", "")
                 .replaceFirst("^(char|enum)$", "text")
-                .replaceFirst("^(integer|serial|bool|boolean)$", "int")
+                .replaceFirst("^(integer|int\\d|middleint|serial|bool|boolean)$", "int")
+                .replaceFirst("^(real|float8)$", "double")
+                .replaceFirst("^float4$", "float")
                 .replaceFirst("^(numeric|dec|fixed)$", "decimal");
-    }
-
-    /** Skips MariaDB's IF EXISTS or IF NOT EXISTS, and returns true if there was one. */
-    private boolean skipCondition() {
-        boolean found = accept("if");
-        if (found) {
-            accept("not");
-            accept("exists");
-        }
-        return found;
     }
 
     private void report(TableId table, String column, String change) {

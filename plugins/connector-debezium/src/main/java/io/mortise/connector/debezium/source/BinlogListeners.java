@@ -5,6 +5,7 @@ package io.mortise.connector.debezium.source;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
 
+import io.mortise.connector.debezium.client.Fields;
 import io.mortise.connector.debezium.client.TableDefinitions;
 import io.mortise.connector.debezium.columns.ExactRows;
 

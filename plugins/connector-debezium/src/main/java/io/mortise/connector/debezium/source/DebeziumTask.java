@@ -4,9 +4,13 @@ package io.mortise.connector.debezium.source;
 
 import io.debezium.DebeziumException;
 import io.debezium.relational.ValueConverterProvider;
+import io.mortise.connector.debezium.binlog.MariaDbTask;
+import io.mortise.connector.debezium.binlog.MySqlTask;
 import io.mortise.connector.debezium.client.Database;
+import io.mortise.connector.debezium.client.DdlReader;
 import io.mortise.connector.debezium.client.Drivers;
 import io.mortise.connector.debezium.client.Failures;
+import io.mortise.connector.debezium.client.Fields;
 import io.mortise.connector.debezium.client.JournalSchemaHistory;
 import io.mortise.connector.debezium.client.Journals;
 import io.mortise.connector.debezium.columns.ValueConverters;
@@ -115,12 +119,7 @@ final class DebeziumTask implements SourceTask {
                         // Without a position, nothing was published before the current catalog.
                         checkDefinitions(positions.isEmpty() ? _ -> {} : this::warn);
                     }
-                    var made =
-                            Drivers.connector(database, loader)
-                                    .taskClass()
-                                    .asSubclass(org.apache.kafka.connect.source.SourceTask.class)
-                                    .getDeclaredConstructor()
-                                    .newInstance();
+                    var made = newTask(Objects.requireNonNull(loader));
                     if (database == Database.POSTGRESQL) {
                         valueConverters = new ValueConverters(settings, () -> convertersOf(made));
                     }
@@ -152,6 +151,29 @@ final class DebeziumTask implements SourceTask {
                 && !"always".equalsIgnoreCase(settings.get("snapshot.mode"))) {
             reportUncopiedRows(added);
         }
+    }
+
+    private org.apache.kafka.connect.source.SourceTask newTask(ClassLoader classes)
+            throws ReflectiveOperationException {
+        Object made =
+                switch (database) {
+                    case MYSQL -> newBinlogTask(MySqlTask.class, classes);
+                    case MARIADB -> newBinlogTask(MariaDbTask.class, classes);
+                    case POSTGRESQL, MONGODB ->
+                            Drivers.connector(database, classes)
+                                    .taskClass()
+                                    .getDeclaredConstructor()
+                                    .newInstance();
+                };
+        return (org.apache.kafka.connect.source.SourceTask) made;
+    }
+
+    /** Instantiates the copy of a class that the driver's loader defines. */
+    private static Object newBinlogTask(Class<?> type, ClassLoader classes)
+            throws ReflectiveOperationException {
+        return classes.loadClass(type.getName())
+                .getConstructor(DdlReader.class)
+                .newInstance(new TokenDdlReader());
     }
 
     private static ValueConverterProvider convertersOf(Object postgresTask) {

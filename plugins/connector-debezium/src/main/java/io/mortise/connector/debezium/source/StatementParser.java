@@ -27,6 +27,25 @@ abstract class StatementParser {
                     """,
                     Pattern.COMMENTS | Pattern.DOTALL);
 
+    /** The words that begin an element of a table other than a column. */
+    static final Set<String> NOT_COLUMNS =
+            Set.of(
+                    "index",
+                    "key",
+                    "constraint",
+                    "primary",
+                    "unique",
+                    "foreign",
+                    "fulltext",
+                    "spatial",
+                    "check",
+                    "partition");
+
+    private static final Set<String> TABLE_MODIFIERS =
+            Set.of("or", "replace", "temporary", "online", "offline", "ignore");
+
+    private static final Pattern COMMENT_DELIMITER = Pattern.compile("/\\*M?!\\d*|\\*/");
+
     private final String sql;
     private final Matcher tokens;
     private final String database;
@@ -53,6 +72,42 @@ abstract class StatementParser {
             skipTo(Set.of("for"));
             next();
         }
+    }
+
+    /** Returns a statement without the delimiters of its executable comments. */
+    static String unwrapExecutableComments(String sql) {
+        return TOKEN.matcher(sql)
+                .replaceAll(it -> COMMENT_DELIMITER.matcher(it.group()).matches() ? " " : "$0");
+    }
+
+    /**
+     * Advances past a statement's verb and its modifiers. If TABLE follows, advances to the table's
+     * name and returns true.
+     */
+    final boolean acceptTableStatement() {
+        do {
+            next();
+        } while (TABLE_MODIFIERS.contains(word));
+        boolean found = accept("table") || accept("tables");
+        if (found) {
+            skipCondition();
+        }
+        return found;
+    }
+
+    /** Skips MariaDB's IF EXISTS or IF NOT EXISTS, and returns true if there was one. */
+    final boolean skipCondition() {
+        boolean found = accept("if");
+        if (found) {
+            accept("not");
+            accept("exists");
+        }
+        return found;
+    }
+
+    /** Returns the index of the current token, or the statement's length at its end. */
+    final int start() {
+        return atEnd() ? sql.length() : tokens.start();
     }
 
     final String word() {

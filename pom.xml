@@ -135,6 +135,8 @@
         <mysql.version>9.6.0</mysql.version>
         <mariadb.version>3.5.11</mariadb.version>
         <debezium.version>3.5.0.Final</debezium.version>
+        <!-- Newer than Debezium's own, which cannot read tagged GTIDs. -->
+        <mysql-binlog.version>0.41.0</mysql-binlog.version>
         <operator-sdk.version>5.3.2</operator-sdk.version>
         <fabric8.version>7.9.0</fabric8.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -1018,6 +1020,11 @@
                         <artifactId>protobuf-java</artifactId>
                     </exclusion>
                 </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>io.debezium</groupId>
+                <artifactId>mysql-binlog-connector-java</artifactId>
+                <version>${mysql-binlog.version}</version>
             </dependency>
             <!-- The drivers of MySQL and MariaDB are GPL and LGPL: users bring them. -->
             <dependency>

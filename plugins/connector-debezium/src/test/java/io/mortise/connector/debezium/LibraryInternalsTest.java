@@ -37,6 +37,11 @@ class LibraryInternalsTest {
                     CorrectingDdlParser, io.debezium.connector.binlog.BinlogDatabaseSchema, ddlParser, DdlParser
                     CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema, schemasByTableId, SchemasByTableId
                     CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema$SchemasByTableId, values, ConcurrentMap
+                    MySqlTask, io.debezium.connector.mysql.MySqlConnectorTask, connection, BinlogConnectorConnection
+                    MySqlTask, io.debezium.connector.mysql.MySqlConnectorConfig, gtidSourceFilter, Predicate
+                    TaggedGtids, com.github.shyiko.mysql.binlog.event.Event, data, EventData
+                    TaggedGtids, com.github.shyiko.mysql.binlog.BinaryLogClient, gtid, Object
+                    GtidRedirects, com.github.shyiko.mysql.binlog.GtidSet$UUIDSet, getUUID(), String
                     ZeroDates, com.github.shyiko.mysql.binlog.BinaryLogClient, eventDeserializer, EventDeserializer
                     ZeroDates, com.github.shyiko.mysql.binlog.event.deserialization.AbstractRowsEventDataDeserializer, tableMapEventByTableId, Map
                     ZeroDates, io.debezium.connector.binlog.event.RowDeserializers$WriteRowsDeserializer, eventProcessingFailureHandlingMode, EventProcessingFailureHandlingMode

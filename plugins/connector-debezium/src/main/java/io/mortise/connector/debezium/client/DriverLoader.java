@@ -4,6 +4,8 @@ package io.mortise.connector.debezium.client;
 
 import io.mortise.drivers.DriverClassLoader;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
 import java.util.List;
 
@@ -39,7 +41,23 @@ final class DriverLoader extends DriverClassLoader {
             if (loaded != null) {
                 return loaded;
             }
+            if (GtidRedirects.appliesTo(name)) {
+                return redirectedCopyOf(name);
+            }
             return driver ? findClass(name) : copyOf(name);
+        }
+    }
+
+    private Class<?> redirectedCopyOf(String name) throws ClassNotFoundException {
+        ClassLoader plugin = DriverLoader.class.getClassLoader();
+        try (InputStream in = plugin.getResourceAsStream(name.replace('.', '/') + ".class")) {
+            if (in == null) {
+                throw new ClassNotFoundException(name);
+            }
+            byte[] code = GtidRedirects.apply(in.readAllBytes(), plugin);
+            return defineClass(name, code, 0, code.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
         }
     }
 }

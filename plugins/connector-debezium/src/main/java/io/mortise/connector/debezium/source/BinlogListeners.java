@@ -5,6 +5,7 @@ package io.mortise.connector.debezium.source;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
 
+import io.mortise.connector.debezium.binlog.TaggedGtids;
 import io.mortise.connector.debezium.client.Fields;
 import io.mortise.connector.debezium.client.TableDefinitions;
 import io.mortise.connector.debezium.columns.ExactRows;
@@ -48,6 +49,7 @@ final class BinlogListeners {
                                 settings,
                                 (Consumer<String>) gaps::report);
         gaps.ddl().use((TableDefinitions) rows);
+        client.registerEventListener(new TaggedGtids(client));
         client.registerEventListener(gaps);
         client.registerEventListener(rows);
         if (client.getEventListeners().stream()

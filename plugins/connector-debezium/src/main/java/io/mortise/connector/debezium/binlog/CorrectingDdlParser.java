@@ -99,7 +99,12 @@ final class CorrectingDdlParser implements DdlParser {
         RuntimeException first = null;
         for (String spelling : reader.spellings(sql)) {
             try {
-                return parser.parse(spelling, tables);
+                DdlChanges changes = parser.parse(spelling, tables);
+                if (changes.isEmpty() && !spelling.equals(sql)) {
+                    // Debezium stores the original text of a statement that yields no event.
+                    storeInstead(sql, spelling);
+                }
+                return changes;
             } catch (ParsingException | MultipleParsingExceptions failure) {
                 first = first == null ? failure : first;
                 parser.parse("", tables); // Discards the events of the failed attempt.
@@ -132,8 +137,12 @@ final class CorrectingDdlParser implements DdlParser {
                 config.getLogicalName(),
                 named);
         named.forEach(tables::removeTable);
+        storeInstead(sql, named.isEmpty() ? "" : drop(named));
+    }
+
+    private void storeInstead(String sql, String replacement) {
         if (!config.storeOnlyCapturedTables()) {
-            history.substitute(database, sql, named.isEmpty() ? "" : drop(named));
+            history.substitute(database, sql, replacement);
         }
     }
 

@@ -153,10 +153,14 @@ class OlderPacksTest {
 
     /** Creates a topic whose name is its write path, and writes one pack for each record. */
     private static void write(BrokerProcess node, String topic) throws Exception {
-        String create =
-                "topic create %1$s --partitions 1 --config retention.ms=-1 --config"
-                        + " remote.storage.enable=true --config write.path=%1$s";
-        node.command(create.formatted(topic).split(" ", -1));
+        node.command(
+                "topic",
+                "create",
+                topic,
+                "--partitions=1",
+                "--config=retention.ms=-1",
+                "--config=remote.storage.enable=true",
+                "--config=write.path=" + topic);
         try (var producer = new KafkaClients(node).producer(Map.of())) {
             for (String value : values(topic)) {
                 producer.send(new ProducerRecord<>(topic, value)).get();

@@ -18,6 +18,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.tests.smoke.LogLines;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import javax.net.ssl.X509TrustManager;
 
 /** The files of a TLS listener as tools write and replace them. */
 @Timeout(180)
+@Tag("system")
 class CertificateFilesTest {
     @TempDir private Path folder;
     private Certificates certificates;

@@ -41,6 +41,7 @@ import java.util.TreeSet;
  * not the order of the requests within a stage.
  */
 @Tag("no-rerun")
+@Tag("system")
 final class InterruptedApplyTest extends TenantFixture {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int ROUNDS = DEEP ? 400 : 16;

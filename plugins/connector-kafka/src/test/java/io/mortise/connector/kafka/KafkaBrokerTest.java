@@ -12,6 +12,7 @@ import io.mortise.spi.testing.connector.SinkHarness;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Two brokers, the second of which is nothing but a Kafka cluster to the first. */
+@Tag("system")
 class KafkaBrokerTest {
     private static final String PLUGIN = "connector-kafka";
 

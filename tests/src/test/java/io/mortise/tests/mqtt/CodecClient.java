@@ -38,7 +38,7 @@ import java.util.List;
  * A blocking client that does nothing on its own: no reconnect, no resend, no acknowledgement but
  * those a test sends. For one thread.
  */
-final class CodecClient implements AutoCloseable {
+public final class CodecClient implements AutoCloseable {
     private final Socket socket;
     private final ByteBuf in = Unpooled.buffer();
     private final byte[] chunk;
@@ -56,7 +56,7 @@ final class CodecClient implements AutoCloseable {
     }
 
     /** Of 5.0. */
-    static CodecClient connectV5(int port) throws IOException {
+    public static CodecClient connectV5(int port) throws IOException {
         return connect(ProtocolVersion.V5, port, 8_192, 0);
     }
 
@@ -107,15 +107,15 @@ final class CodecClient implements AutoCloseable {
         return (SubAck) receive();
     }
 
-    void publish(String topic, int qos, int packetId, byte[] payload) throws IOException {
+    public void publish(String topic, int qos, int packetId, byte[] payload) throws IOException {
         send(Publish.of(topic, qos, false, false, packetId, Properties.EMPTY, payload));
     }
 
-    void acknowledge(PacketType type, int packetId) throws IOException {
+    public void acknowledge(PacketType type, int packetId) throws IOException {
         send(new Acknowledgement(type, packetId, ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
-    void send(Packet packet) throws IOException {
+    public void send(Packet packet) throws IOException {
         send(encode(packet));
     }
 
@@ -130,7 +130,7 @@ final class CodecClient implements AutoCloseable {
     }
 
     /** The next packet; waits for it. */
-    Packet receive() throws IOException {
+    public Packet receive() throws IOException {
         Packet packet = receive(30_000);
         if (packet == null) {
             throw new SocketTimeoutException("no packet within 30 s");
@@ -174,7 +174,7 @@ final class CodecClient implements AutoCloseable {
         in.writeBytes(chunk, 0, read);
     }
 
-    static String text(Publish publish) {
+    public static String text(Publish publish) {
         return publish.frame()
                 .toString(publish.payloadIndex(), publish.payloadLength(), StandardCharsets.UTF_8);
     }

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Speaks the NATS protocol on a socket. In its texts, {@code |} and {@code ~} are line breaks. */
-final class WireClient implements AutoCloseable {
+public final class WireClient implements AutoCloseable {
     static final String CLOSED = "closed";
 
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -34,7 +34,7 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Connects, and reads the greeting. */
-    static WireClient greeted(int port) throws IOException {
+    public static WireClient greeted(int port) throws IOException {
         var client = new WireClient(new Socket(InetAddress.getLoopbackAddress(), port));
         String greeting = client.next();
         if (!greeting.startsWith("INFO {")) {
@@ -50,7 +50,7 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Sends lines and a PING, and returns all that arrives before its PONG or up to the close. */
-    List<String> flush(String lines) throws IOException {
+    public List<String> flush(String lines) throws IOException {
         send(lines + "|PING");
         List<String> answers = new ArrayList<>();
         for (String next = next(); !next.equals("PONG"); next = next()) {

@@ -46,14 +46,14 @@ import javax.crypto.spec.SecretKeySpec;
  * A user with its clients for all protocols. Its password and its signing secret are its name and
  * "-secret". Bodies of requests are JSON with single quotes.
  */
-record Account(String name, String tenant) {
+public record Account(String name, String tenant) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HOST = "127.0.0.1";
 
     /**
      * Sends a request as the broker's owner, and returns the response, which must have the status.
      */
-    static JsonNode asOwner(EmbeddedBroker broker, int status, String line, String body) {
+    public static JsonNode asOwner(EmbeddedBroker broker, int status, String line, String body) {
         String[] words = line.split("[ ?]", 3);
         Map<String, String> query = new HashMap<>();
         for (String parameter : words.length < 3 ? new String[0] : words[2].split("&", -1)) {
@@ -81,7 +81,7 @@ record Account(String name, String tenant) {
         }
     }
 
-    String secret() {
+    public String secret() {
         return name + "-secret";
     }
 
@@ -100,7 +100,8 @@ record Account(String name, String tenant) {
     }
 
     /** Sends a request to the listener {@code admin} or {@code amqp-management}. */
-    HttpResponse<String> http(HttpClient http, int port, String method, String path, String body)
+    public HttpResponse<String> http(
+            HttpClient http, int port, String method, String path, String body)
             throws IOException, InterruptedException {
         String login = Base64.getEncoder().encodeToString((name + ":" + secret()).getBytes(UTF_8));
         var request =
@@ -132,7 +133,8 @@ record Account(String name, String tenant) {
         return amqp(node, tenant.equals("default") ? "/" : tenant);
     }
 
-    Connection amqp(EmbeddedBroker node, String virtualHost) throws IOException, TimeoutException {
+    public Connection amqp(EmbeddedBroker node, String virtualHost)
+            throws IOException, TimeoutException {
         var factory = new ConnectionFactory();
         factory.setHost(HOST);
         factory.setPort(node.port("amqp"));
@@ -150,7 +152,7 @@ record Account(String name, String tenant) {
     }
 
     /** Returns a signed request of RocketMQ's remoting protocol. */
-    RemotingCommand signed(int code, String fields, String body) {
+    public RemotingCommand signed(int code, String fields, String body) {
         RemotingCommand request = WireClient.request(code, fields, body);
         RocketClients.signing(name, secret()).doBeforeRequest("", request);
         return request;

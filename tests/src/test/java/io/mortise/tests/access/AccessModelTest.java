@@ -1,0 +1,177 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.admin.Administration;
+import io.mortise.spi.testing.Seeds;
+import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.login.QuickPasswords;
+import io.mortise.tests.plugin.Tokens;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the access decisions of every path with {@link ReferenceModel}. It fails if a denied
+ * message is seen or written, and if an allowed request is refused.
+ *
+ * <p>The property {@code mortise.access.seeds} sets the number of seeds, and {@code --seed} the
+ * first one. With {@code mortise.access.strict=true}, the known differences fail the test too.
+ */
+@Tag("no-rerun")
+class AccessModelTest {
+    /**
+     * The requirements that the broker does not meet yet. Their cases are generated and counted,
+     * but do not fail the test. Remove an entry with the change that meets it.
+     */
+    private static final Set<Clause> KNOWN_DIFFERENCES =
+            Set.of(
+                    Clause.TOPIC_WITHOUT_COPIES_STAYS_OPEN,
+                    Clause.DEAD_LETTER_ROUTE_DESPITE_UNRELATED_DENIAL,
+                    Clause.DEAD_LETTER_KEY_FROM_POLICY,
+                    Clause.TOKEN_USER_WITHOUT_NAMESAKE,
+                    Clause.DEAD_LETTER_AFTER_LATER_DENIAL,
+                    Clause.DEAD_LETTER_OF_DENIED_TAP,
+                    Clause.EXCLUSIVE_QUEUE_DROPS_DENIED,
+                    Clause.WILDCARD_LEAVES_RETENTION,
+                    Clause.DENIED_SOURCE_READ_THROUGH_TOPIC,
+                    Clause.DENIED_EXCHANGE_WRITTEN_THROUGH_TOPIC);
+
+    private static final long FIRST_SEED = 1;
+    private static final int DEFAULT_SEEDS = 2;
+    private static final int SEEDS =
+            Integer.getInteger(
+                    "mortise.access.seeds",
+                    Boolean.getBoolean("mortise.deep") ? 500 : DEFAULT_SEEDS);
+
+    /** Tenants are not deleted, so this bounds the topics and threads of one broker. */
+    private static final int SEEDS_PER_BROKER = 20;
+
+    private static final int REPORTED_SEEDS = 5;
+    private static final int REPORTED_DIFFERENCES = 20;
+
+    private final List<String> failures = new ArrayList<>();
+    private final Findings findings =
+            new Findings(
+                    Boolean.getBoolean("mortise.access.strict") ? Set.of() : KNOWN_DIFFERENCES);
+
+    @Test
+    void everyPathDecidesAsTheModel(@TempDir Path folder) throws Exception {
+        long first = Seeds.choose(AccessModelTest.class, FIRST_SEED);
+        long end = first + SEEDS;
+        for (long next = first; next < end; next += SEEDS_PER_BROKER) {
+            try (EmbeddedBroker broker = start(folder.resolve("from-" + next));
+                    HttpClient http = HttpClient.newHttpClient()) {
+                for (long seed = next; seed < Math.min(end, next + SEEDS_PER_BROKER); seed++) {
+                    report(ScenarioRun.play(broker, http, seed, findings));
+                }
+            }
+        }
+        System.out.println("Comparisons: " + findings.checks());
+        System.out.println("Known differences: " + findings.tolerated());
+        assertNoFailures();
+        if (first == FIRST_SEED && SEEDS >= DEFAULT_SEEDS) {
+            assertThat(findings.checks())
+                    .allSatisfy(
+                            (path, counts) ->
+                                    assertThat(counts)
+                                            .as("the verdicts for " + path)
+                                            .containsKeys(
+                                                    Verdict.Decision.ALLOW, Verdict.Decision.DENY));
+        }
+    }
+
+    private void report(Scenario scenario) {
+        List<String> differences = findings.takeDifferences();
+        if (!differences.isEmpty()) {
+            failures.add(
+                    "%d differences from the model. Repeat them with --seed=%d%n%s%nUsers:%n%s%nRules:%n%s%n"
+                            .formatted(
+                                    differences.size(),
+                                    scenario.seed(),
+                                    lines(
+                                            differences.stream()
+                                                    .limit(REPORTED_DIFFERENCES)
+                                                    .toList()),
+                                    lines(scenario.users()),
+                                    lines(scenario.rules())));
+        }
+        if (failures.size() == REPORTED_SEEDS) {
+            assertNoFailures();
+        }
+    }
+
+    private void assertNoFailures() {
+        assertThat(failures).withFailMessage(() -> String.join("", failures)).isEmpty();
+    }
+
+    private static String lines(List<?> items) {
+        return items.stream().map(it -> "  " + it).collect(Collectors.joining("\n"));
+    }
+
+    private static EmbeddedBroker start(Path data) throws IOException, InterruptedException {
+        EmbeddedBroker broker =
+                EmbeddedBroker.builder(Files.createDirectories(data))
+                        .plugins(
+                                "storage-segment",
+                                "auth-builtin",
+                                "auth-jwt",
+                                "admin-http",
+                                "protocol-mqtt",
+                                "protocol-kafka",
+                                "protocol-amqp",
+                                "protocol-rocketmq",
+                                "protocol-nats")
+                        .config(
+                                """
+                                topics: {defaults: {partitions: 1}}
+                                plugins:
+                                  auth-jwt: {secret: '%s'}
+                                  protocol-rocketmq: {messageDelayLevel: 1ms}
+                                  %s
+                                """
+                                        .formatted(Tokens.SECRET, QuickPasswords.SETTING))
+                        .start();
+        try {
+            installSql(broker);
+            return broker;
+        } catch (IOException | RuntimeException | AssertionError e) {
+            broker.close();
+            throw e;
+        }
+    }
+
+    private static void installSql(EmbeddedBroker broker) throws IOException {
+        Path bundle =
+                Shipped.jars("connectors").stream()
+                        .filter(it -> it.toString().contains("-connector-sql-"))
+                        .findFirst()
+                        .orElseThrow();
+        var request =
+                new Administration.Request(
+                        "POST",
+                        "/api/v1/plugins",
+                        Map.of("file", "sql.jar"),
+                        null,
+                        Files.readAllBytes(bundle));
+        Administration.Response response =
+                broker.administration().handle(request).toCompletableFuture().join();
+        assertThat(response.status()).as(new String(response.body(), UTF_8)).isEqualTo(200);
+    }
+}

@@ -1,0 +1,74 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.access;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Compares what the broker did with the model's verdicts, and collects the differences. */
+final class Findings {
+    private final Set<Clause> knownDifferences;
+    private final List<String> differences = new ArrayList<>();
+    private final Map<Clause, Integer> tolerated = new EnumMap<>(Clause.class);
+    private final Map<String, Map<Verdict.Decision, Integer>> checks = new TreeMap<>();
+
+    Findings(Set<Clause> knownDifferences) {
+        this.knownDifferences = knownDifferences;
+    }
+
+    /** Compares one outcome: a request was accepted, or a message was seen or written. */
+    void check(String path, Verdict verdict, boolean happened, Supplier<String> description) {
+        checks.computeIfAbsent(path, _ -> new EnumMap<>(Verdict.Decision.class))
+                .merge(verdict.decision(), 1, Integer::sum);
+        if (verdict.decision() != (happened ? Verdict.Decision.DENY : Verdict.Decision.ALLOW)) {
+            return;
+        }
+        if (isKnown(verdict)) {
+            tolerated.merge(verdict.clause(), 1, Integer::sum);
+        } else {
+            differences.add(
+                    "%s by %s: %s%s"
+                            .formatted(
+                                    happened ? "DENIED BUT DONE" : "ALLOWED BUT REFUSED",
+                                    path,
+                                    description.get(),
+                                    verdict.clause() == null ? "" : " [" + verdict.clause() + "]"));
+        }
+    }
+
+    /** Returns true if the test fails unless the access happens, so that it is worth a wait. */
+    boolean isRequired(Verdict verdict) {
+        return verdict.decision() == Verdict.Decision.ALLOW && !isKnown(verdict);
+    }
+
+    private boolean isKnown(Verdict verdict) {
+        return verdict.clause() != null && knownDifferences.contains(verdict.clause());
+    }
+
+    boolean hasDifferences() {
+        return !differences.isEmpty();
+    }
+
+    /** Returns the differences that were found since the last call. */
+    List<String> takeDifferences() {
+        List<String> taken = List.copyOf(differences);
+        differences.clear();
+        return taken;
+    }
+
+    /** Returns the number of comparisons for each path and decision. */
+    Map<String, Map<Verdict.Decision, Integer>> checks() {
+        return Collections.unmodifiableMap(checks);
+    }
+
+    /** Returns how often each known difference occurred. */
+    Map<Clause, Integer> tolerated() {
+        return Collections.unmodifiableMap(tolerated);
+    }
+}

@@ -41,6 +41,8 @@ final class TenantStateTest {
                     Set.of(
                             "Assignments",
                             "ClientQuotas",
+                            "CopyFreeTopics",
+                            "CopyMarks",
                             "DurableTopology",
                             "GroupConfigs",
                             "Limits",

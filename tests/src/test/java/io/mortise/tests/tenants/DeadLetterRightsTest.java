@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.tenants.Account.Device;
 
 import org.junit.jupiter.api.Tag;
@@ -131,15 +132,103 @@ class DeadLetterRightsTest extends TenantFixture {
         }
     }
 
+    private static void awaitWarning(CapturedLog log, String text) {
+        Await.until("the warning: " + text, () -> log.text().contains(text));
+    }
+
     @Test
-    void theKeyOfAPolicyDoesNotCountForANewQueue() throws Exception {
-        tenant("pier");
+    void theKeyOfAPolicyCountsWhileThePolicyExists() throws Exception {
+        Account boss = tenant("pier");
         Account clerk = clerk("pier");
-        call(clerk, 201, "PUT", "/api/policies/pier/p", keyPolicy("orders"));
-        try (Connection connection = clerk.amqp(broker)) {
+        try (var log = new CapturedLog();
+                Connection connection = clerk.amqp(broker);
+                Device device =
+                        boss.mqtt(broker, "watch").subscribe("orders/#").subscribe("relay/#")) {
+            call(boss, 201, "PUT", "/api/policies/pier/p", keyPolicy("wages"));
             assertThatThrownBy(() -> relay(connection, "relay", "amq.topic", ""))
-                    .hasStackTraceContaining("may not write to all topics");
+                    .hasStackTraceContaining("may not write to wages");
+
+            call(boss, 204, "PUT", "/api/policies/pier/p", keyPolicy("orders"));
+            Channel channel = relay(connection, "relay", "amq.topic", "");
+            publish(channel, "", "relay", "first");
+            assertThat(device.receiveUntil("first")).containsExactly("first");
+
+            call(boss, 204, "DELETE", "/api/policies/pier/p", "");
+            publish(channel, "", "relay", "kept");
+            awaitWarning(
+                    log, "with their own keys, because user 'clerk@pier' may not write to relay");
+            device.publish("relay/end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("end");
+
+            call(boss, 201, "PUT", "/api/policies/pier/p", keyPolicy("orders"));
+            assertThat(device.receiveUntil("kept")).containsExactly("kept");
         }
+    }
+
+    @Test
+    void aRouteKeepsItsAuthorAcrossARestartAndFollowsItsRights() throws Exception {
+        Account boss = tenant("quay");
+        Account clerk = clerk("quay");
+        String policy =
+                "{'pattern': '^ruled', 'definition': {'message-ttl': 0, 'dead-letter-exchange':"
+                        + " 'amq.topic', 'dead-letter-routing-key': 'orders.ruled'}}";
+        call(clerk, 201, "PUT", "/api/policies/quay/late", policy);
+        try (Connection connection = clerk.amqp(broker)) {
+            relay(connection, "declared", "amq.topic", "orders.declared")
+                    .queueDeclare("ruled", true, false, false, Map.of());
+        }
+        command(0, "plugin stop protocol-amqp");
+        command(0, "plugin start protocol-amqp");
+        addRule(clerk, "--deny --operation write orders");
+
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker);
+                Device device = boss.mqtt(broker, "watch").subscribe("orders/#")) {
+            for (String queue : List.of("declared", "ruled")) {
+                publish(owner.createChannel(), "", queue, "denied");
+                awaitWarning(log, "Queue '" + queue + "' in vhost 'quay' keeps dead letters");
+            }
+            assertThat(log.text()).contains("(policy 'late')");
+            device.publish("orders/end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("end");
+        }
+        assertThat(command(0, "export --tenant quay"))
+                .contains("this export omits the authors of AMQP's dead letter routes");
+    }
+
+    @Test
+    void aRouteForwardsNothingOfATappedQueueThatItsAuthorIsDenied() throws Exception {
+        Account boss = tenant("lock");
+        Account clerk = clerk("lock");
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker);
+                Connection connection = clerk.amqp(broker);
+                Device device = boss.mqtt(broker, "watch").subscribe("orders/#")) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("wages", true, false, false, Map.of());
+            relay(connection, "relay", "amq.topic", "orders")
+                    .queueBind("relay", "amq.topic", "amq%2Edefault.wages");
+            addRule(clerk, "--deny --resource queue wages");
+
+            publish(channel, "", "wages", "secret");
+            awaitWarning(log, "user 'clerk@lock' may not read a queue or exchange");
+            publish(channel, "", "relay", "open");
+            assertThat(device.receiveUntil("open")).containsExactly("open");
+        }
+    }
+
+    @Test
+    void anExportNamesTheRestrictionOfAPolicy() throws Exception {
+        tenant("gate");
+        Account root = new Account("keeper", "default").create(broker, "administrator");
+        String restriction = "the restriction of AMQP policies";
+        assertThat(command(0, "export --tenant gate")).doesNotContain(restriction);
+
+        call(clerk("gate"), 201, "PUT", "/api/policies/gate/p", keyPolicy("wages"));
+
+        assertThat(command(0, "export --tenant gate")).contains("this export omits " + restriction);
+        assertThat(call(root, 200, "GET", "/api/definitions", ""))
+                .contains("mortise_omitted", "vhost 'gate': " + restriction);
     }
 
     @Test
@@ -152,9 +241,10 @@ class DeadLetterRightsTest extends TenantFixture {
         addRule(clerk, "--deny --operation write orders/paid");
         assertThat(call(clerk, 401, "PUT", "/api/policies/bank/p", policy))
                 .contains("denied to write");
-        addRule(clerk, "--deny --operation read wages");
         assertThat(call(clerk, 403, "PUT", "/topology/policies", policy))
-                .contains("denied to read");
+                .contains("denied to write");
+        addRule(clerk, "--deny --operation read wages");
+        call(clerk, 200, "PUT", "/topology/policies", keyPolicy("orders.open"));
     }
 
     @Test
@@ -230,9 +320,11 @@ class DeadLetterRightsTest extends TenantFixture {
             relay(connection, "any", "amq.topic", "");
             addRule(clerk, "--deny --operation create gold");
             relay(connection, "coal", "amq.topic", "coal");
-            for (String key : List.of("gold", "")) {
-                assertThatThrownBy(() -> relay(connection, "gold", "amq.topic", key))
-                        .hasStackTraceContaining("may not create");
+            assertThatThrownBy(() -> relay(connection, "gold", "amq.topic", "gold"))
+                    .hasStackTraceContaining("may not create");
+            try (var log = new CapturedLog()) {
+                publish(relay(connection, "gold", "amq.topic", ""), "", "gold", "kept");
+                awaitWarning(log, "may not create topic 'gold'");
             }
         }
     }

@@ -17,6 +17,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.rocketmq.RocketClients;
 import io.mortise.tests.rocketmq.WireClient;
 import io.mortise.tests.rocketmq.grpc.RawClient;
@@ -269,60 +270,235 @@ class DeniedTopicsTest extends TenantFixture {
                 .isEqualTo("secret");
     }
 
+    /** Returns the arguments of a queue whose messages become dead letters at once. */
+    private static Map<String, Object> relayTo(String exchange, String key) {
+        return Map.of(
+                "x-message-ttl", 0,
+                "x-dead-letter-exchange", exchange,
+                "x-dead-letter-routing-key", key);
+    }
+
     @Test
-    void aDeniedUserCannotDeadLetterIntoAnotherTopic() throws Exception {
+    void aDeniedUserDeadLettersOnlyWhatItMayRead() throws Exception {
+        Account boss = tenant("mall");
+        Account bob = new Account("bob@mall", "mall").create(broker, "administrator");
+        String denial =
+                asOwner(
+                                broker,
+                                200,
+                                "POST /rules?tenant=mall",
+                                "{'principal': 'User:bob@mall', 'effect': 'deny', 'operation':"
+                                        + " 'read', 'pattern': 'payroll/may'}")
+                        .findValue("id")
+                        .asText();
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker);
+                Device device = bob.mqtt(broker, "clerk").subscribe("open/#")) {
+            Channel channel = reader.createChannel();
+            channel.queueDeclare("own", true, false, false, relayTo("amq.topic", "open.letters"));
+            channel.queueBind("own", "amq.topic", "payroll.*");
+
+            // More letters than are forwarded at a time, so that they could block the next one.
+            Channel others = owner.createChannel();
+            for (int i = 0; i < 300; i++) {
+                others.basicPublish("amq.topic", "payroll.may", null, "secret".getBytes(UTF_8));
+            }
+            publish(others, "amq.topic", "payroll.may", "last secret");
+            publish(others, "amq.topic", "payroll.dates", "open");
+
+            assertThat(device.receiveUntil("open")).containsExactly("open");
+            assertThat(log.text())
+                    .contains(
+                            "Queue 'own' in vhost 'mall' keeps dead letters for exchange"
+                                    + " 'amq.topic' with key 'open.letters', because user"
+                                    + " 'bob@mall' is denied to read payroll/may");
+
+            command(0, "acl delete " + denial);
+            assertThat(device.receiveUntil("last secret")).hasSize(301);
+        }
+    }
+
+    @Test
+    void aDeniedUserCannotFeedTheDeadLetterRouteOfAnotherUser() throws Exception {
         Account boss = tenant("shop");
         Account bob = new Account("bob@shop", "shop").create(broker, "administrator");
         command(0, "acl add --deny --tenant shop --user boss@shop --operation read $SYS/#");
         command(0, "acl add --deny --tenant shop --user bob@shop --operation read payroll/may");
-        Map<String, Object> relay =
-                Map.of(
-                        "x-message-ttl",
-                        0,
-                        "x-dead-letter-exchange",
-                        "amq.topic",
-                        "x-dead-letter-routing-key",
-                        "open.letters");
+        Map<String, Object> relay = relayTo("amq.topic", "open.letters");
         try (Connection owner = boss.amqp(broker);
                 Connection reader = bob.amqp(broker);
                 Device device = bob.mqtt(broker, "clerk").subscribe("open/#")) {
-            assertThatThrownBy(
-                            () ->
-                                    reader.createChannel()
-                                            .queueDeclare("own", true, false, false, relay))
-                    .cause()
-                    .hasMessageContaining("reply-code=403")
-                    .hasMessageContaining("dead-lettered");
             Channel others = owner.createChannel();
             others.queueDeclare("relay", true, false, false, relay);
-            assertThatThrownBy(
-                            () ->
-                                    reader.createChannel()
-                                            .queueBind("relay", "amq.topic", "payroll.*"))
-                    .cause()
-                    .hasMessageContaining("reply-code=403");
-            String definition =
-                    "'pattern': '.*', 'definition': {'dead-letter-exchange': 'amq.topic'}";
-            assertThat(call(bob, 401, "PUT", "/api/policies/shop/relay", "{" + definition + "}"))
-                    .contains("dead-lettered");
-            String named = "{'name': 'relay', " + definition + "}";
-            assertThat(call(bob, 403, "PUT", "/topology/policies", named))
-                    .contains("dead-lettered");
-            String definitions = "{'policies': [" + named + "]}";
-            Account ida = new Account("ida", "default").create(broker, "administrator");
-            command(0, "acl add --deny --user ida --operation read payroll");
-            assertThat(call(ida, 401, "POST", "/api/definitions/%2F", definitions))
-                    .contains("dead-lettered");
+            for (String key : List.of("payroll.*", "#", "*.may")) {
+                assertThatThrownBy(
+                                () -> reader.createChannel().queueBind("relay", "amq.topic", key))
+                        .cause()
+                        .hasMessageContaining("reply-code=403");
+            }
 
             // What another user has set up is that user's grant, and can be declared again.
             others.queueBind("relay", "amq.topic", "payroll.*");
             Channel channel = reader.createChannel();
             channel.queueDeclare("relay", true, false, false, relay);
             channel.queueBind("relay", "amq.topic", "payroll.*");
-            channel.queueBind("relay", "amq.topic", "news.today");
+            channel.queueBind("relay", "amq.topic", "news.#");
             publish(others, "amq.topic", "payroll.may", "granted");
             assertThat(device.receiveUntil("granted")).containsExactly("granted");
         }
+    }
+
+    /** Creates the exchange "orders" with a queue, and publishes one message to it. */
+    private static Channel declareOrders(Connection connection) throws Exception {
+        Channel channel = connection.createChannel();
+        channel.exchangeDeclare("orders", "direct", true);
+        channel.queueDeclare("billing", true, false, false, Map.of());
+        channel.queueBind("billing", "orders", "new");
+        publish(channel, "orders", "new", "first order");
+        channel.queueDeclare("relay", true, false, false, relayTo("orders", "new"));
+        channel.queueBind("relay", "amq.topic", "salaries.#");
+        return channel;
+    }
+
+    @Test
+    void theTopicOfAnExchangeIsOpenUntilItsFirstCopy() throws Exception {
+        Account boss = tenant("plant");
+        Account bob = new Account("bob@plant", "plant").create(broker, "reader");
+        command(0, "acl add --deny --tenant plant --user bob@plant --operation read salaries");
+        String topic = "amq.exchange.orders";
+        try (Connection owner = boss.amqp(broker);
+                Device device =
+                        bob.mqtt(broker, "clerk").subscribe(topic + "/#").subscribe("end")) {
+            Channel channel = declareOrders(owner);
+            publish(channel, "", "relay", "letter of a queue");
+            assertThat(device.receiveUntil("letter of a queue")).contains("first order");
+            assertThat(fetchFirst(bob, topic)).isEqualTo("first order");
+            assertThat(call(bob, 200, "GET", "/messages?topic=" + topic, ""))
+                    .contains("first order", "letter of a queue");
+
+            publish(channel, "amq.topic", "salaries.may", "secret");
+            Await.until("the dead letter", () -> preview(boss, "billing").contains("secret"));
+
+            publish(channel, "amq.topic", "end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("end");
+            assertThatThrownBy(() -> fetchFirst(bob, topic))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            call(bob, 403, "GET", "/messages?topic=" + topic, "");
+            assertThat(call(boss, 200, "GET", "/messages?topic=" + topic, "")).contains("secret");
+        }
+    }
+
+    @Test
+    void aCopyThatAFullQueueHasRefusedClosesTheTopicToo() throws Exception {
+        Account boss = tenant("silo");
+        Account bob = new Account("bob@silo", "silo").create(broker, "reader");
+        command(0, "acl add --deny --tenant silo --user bob@silo --operation read wages");
+        try (Connection owner = boss.amqp(broker)) {
+            Channel channel = declareOrders(owner);
+            Map<String, Object> full =
+                    Map.of(
+                            "x-max-length", 1,
+                            "x-overflow", "reject-publish-dlx",
+                            "x-dead-letter-exchange", "orders",
+                            "x-dead-letter-routing-key", "new");
+            channel.queueDeclare("full", true, false, false, full);
+            channel.queueBind("full", "amq.topic", "wages.#");
+            publish(channel, "amq.topic", "wages.may", "accepted");
+            call(bob, 200, "GET", "/messages?topic=amq.exchange.orders", "");
+
+            channel.basicPublish("amq.topic", "wages.may", null, "secret".getBytes(UTF_8));
+            Await.until("the dead letter", () -> preview(boss, "billing").contains("secret"));
+        }
+
+        call(bob, 403, "GET", "/messages?topic=amq.exchange.orders", "");
+    }
+
+    @Test
+    void theTopicOfAnExchangeStaysClosedIfItsHistoryIsUnknown() throws Exception {
+        Account boss = tenant("barn");
+        Account bob = new Account("bob@barn", "barn").create(broker, "reader");
+        command(0, "acl add --deny --tenant barn --user bob@barn --operation read salaries");
+        command(0, "topic create amq.exchange.orders --tenant barn");
+        try (Connection owner = boss.amqp(broker)) {
+            declareOrders(owner);
+        }
+
+        call(bob, 403, "GET", "/messages?topic=amq.exchange.orders", "");
+    }
+
+    @Test
+    void aTopicReceivesNoCopyWhileTheConnectorOfADeniedUserReadsIt() throws Exception {
+        Account root = new Account("root7", "default").create(broker, "administrator");
+        Account ivy = new Account("ivy", "default").create(broker, "operator");
+        command(0, "acl add --deny --user ivy --operation read salaries/may");
+        String copy =
+                "{'name': 'of-ivy', 'plugin': 'connector-copy', 'topics': ['amq.exchange.orders'],"
+                        + " 'settings': {'output.topic': 'copied'}}";
+        String messages = "/messages?topic=amq.exchange.orders";
+        try (Connection owner = root.amqp(broker)) {
+            Channel channel = declareOrders(owner);
+            call(ivy, 200, "POST", "/connectors", copy);
+
+            publish(channel, "amq.topic", "salaries.may", "first secret");
+            Await.until("the dead letter", () -> preview(root, "billing").contains("first secret"));
+            assertThat(call(root, 200, "GET", messages, "")).doesNotContain("secret");
+            assertThat(preview(ivy, "billing")).doesNotContain("secret");
+
+            call(ivy, 200, "DELETE", "/connectors/of-ivy", "");
+            publish(channel, "amq.topic", "salaries.may", "next secret");
+            Await.until("the next letter", () -> preview(root, "billing").contains("next secret"));
+            assertThat(call(root, 200, "GET", messages, "")).contains("next secret");
+            call(ivy, 403, "POST", "/connectors", copy);
+        }
+    }
+
+    @Test
+    void aDeniedQueueOrExchangeIsNotReadThroughItsTopic() throws Exception {
+        Account boss = tenant("vault");
+        Account bob = new Account("bob@vault", "vault").create(broker, "reader");
+        String deny = "acl add --deny --tenant vault --user bob@vault --operation read --resource ";
+        for (String denied : List.of("queue pay%roll", "queue pay_log", "exchange orders")) {
+            command(0, deny + denied);
+        }
+        try (Connection owner = boss.amqp(broker);
+                Device device = bob.mqtt(broker, "clerk").subscribe("#")) {
+            Channel channel = declareOrders(owner);
+            for (String queue : List.of("pay%roll", "staff")) {
+                channel.queueDeclare(queue, true, false, false, Map.of());
+            }
+            for (String stream : List.of("pay_log", "log")) {
+                channel.queueDeclare(stream, true, false, false, Map.of("x-queue-type", "stream"));
+            }
+            for (String queue : List.of("pay%roll", "pay_log", "log", "staff")) {
+                publish(channel, "", queue, "to " + queue);
+            }
+
+            assertThat(device.receiveUntil("to staff")).containsExactly("to log", "to staff");
+        }
+        for (String topic : List.of("amq.default", "amq.queue.pay_5Flog", "amq.exchange.orders")) {
+            assertThatThrownBy(() -> fetchFirst(bob, topic))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            call(bob, 403, "GET", "/messages?topic=" + topic, "");
+        }
+        call(bob, 403, "GET", "/queues/pay%25roll/messages", "");
+        assertThat(call(bob, 200, "GET", "/messages?topic=amq.default/%2B", ""))
+                .contains("to staff")
+                .doesNotContain("to pay");
+        assertThat(fetchFirst(bob, "amq.queue.log")).isEqualTo("to log");
+    }
+
+    @Test
+    void aDeniedQueueIsNotCopiedWithAConnector() throws Exception {
+        Account una = new Account("una", "default").create(broker, "operator");
+        command(0, "acl add --deny --user una --resource queue --operation read wages");
+        String copy =
+                "{'name': 'q', 'plugin': 'connector-copy', 'topics': ['%s'],"
+                        + " 'settings': {'output.topic': 'out'}}";
+        for (String topic : List.of("amq.default", "amq.queue.wages", "amq.d*", "a*", "*")) {
+            call(una, 403, "POST", "/connectors", copy.formatted(topic));
+        }
+        call(una, 200, "POST", "/connectors/validate", copy.formatted("amq.exchange.*"));
     }
 
     @Test
@@ -496,9 +672,24 @@ class DeniedTopicsTest extends TenantFixture {
                                                     true,
                                                     false,
                                                     false,
-                                                    Map.of("x-dead-letter-exchange", "amq.topic")))
-                    .hasStackTraceContaining("is denied to write a topic");
+                                                    relayTo("amq.topic", "secret.a")))
+                    .hasStackTraceContaining("is denied to write secret/a");
             assertThat(drain(channel, "all")).containsExactly("allowed", "allowed");
+
+            var received = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "all", true, received);
+            Channel own = writer.createChannel();
+            own.exchangeDeclare("inbox", "fanout");
+            for (String exchange : List.of("amq.topic", "amq.fanout")) {
+                Map<String, Object> relay =
+                        Map.of("x-message-ttl", 0, "x-dead-letter-exchange", exchange);
+                own.queueDeclare("to " + exchange, true, false, false, relay);
+                own.queueBind("to " + exchange, "inbox", "");
+            }
+            publish(own, "inbox", "secret.a", "denied");
+            publish(own, "inbox", "orders.a", "letter");
+            Await.until("both dead letters", () -> received.size() >= 2);
+            assertThat(received).containsExactly("letter", "letter");
         }
     }
 }

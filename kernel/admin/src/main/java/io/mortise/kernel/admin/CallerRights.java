@@ -4,6 +4,7 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -133,6 +134,27 @@ public final class CallerRights {
                                             : "write to every address",
                                     topic));
         }
+    }
+
+    /**
+     * Keeps copies out of a topic that a connector reads, if the caller must not read them. Blocks.
+     * See {@link CopyFreeTopics}.
+     */
+    public void sealIfCopiesAreDenied(TenantId tenant, String topic, String connector) {
+        Principal principal = in(tenant);
+        if (principal != null
+                && security.deniesCopiesIn(principal, caller.host(), topic)
+                && !security.copyFreeTopics()
+                        .seal(tenant, topic, connector)
+                        .toCompletableFuture()
+                        .join()) {
+            throw new RefusedException(refuse(Operation.READ, ResourceType.TOPIC, topic));
+        }
+    }
+
+    /** See {@link CopyFreeTopics#removeUnusedSeals}. */
+    public void removeUnusedSeals() {
+        security.copyFreeTopics().removeUnusedSeals();
     }
 
     /** Like {@link #require}, for every topic with the prefix, including future ones. */

@@ -52,7 +52,8 @@ record RuleCheck(AccessRules rules, BrokerSecurity security) implements AdminHan
                 && security.withholdsCopies(principal, host, name)) {
             return answer(
                     false,
-                    "it may hold copies of a denied topic, and no rule allows it by name",
+                    "it may hold copies of a denied topic, queue or exchange, and no rule allows it"
+                            + " by name",
                     List.of());
         }
         return explained(allowed, matching);

@@ -71,7 +71,13 @@ public enum FeatureLevel {
     AMQP_1_0(15, 5),
 
     /** An AMQP policy may have the field {@code key-restricted}. */
-    RESTRICTED_POLICY_KEYS(16, 5);
+    RESTRICTED_POLICY_KEYS(16, 5),
+
+    /**
+     * AMQP's queues and policies store the author of their dead letter route, and the topics of
+     * exchanges have a mark that tells whether they have copies.
+     */
+    DEAD_LETTER_RIGHTS(17, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

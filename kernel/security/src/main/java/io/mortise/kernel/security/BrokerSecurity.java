@@ -65,6 +65,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final Metadata metadata;
     private final Tenants tenants;
     private final TenantEntry entry;
+    private final CopyFreeTopics copyFree;
     private final boolean anonymous;
     private final AuthenticatorChain chain;
     private final Memberships memberships;
@@ -75,6 +76,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final RefusalLog refusals;
     private final List<RevocationListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
+    private final ExternalTenants externalTenants = new ExternalTenants(version::incrementAndGet);
     private final Registration following;
 
     /** Held for writing while the rules and the groups of one change are applied. */
@@ -112,8 +114,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         this.refusals = new RefusalLog(clock);
         this.chain = new AuthenticatorChain(scheduler, clock);
         this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
-        this.rules = new RuleBook(metadata.image());
-        this.entry = new TenantEntry(metadata, memberships, this, () -> rules);
+        this.copyFree = new CopyFreeTopics(metadata);
+        this.rules = new RuleBook(metadata.image(), copyFree);
+        this.entry = new TenantEntry(metadata, memberships, externalTenants, this, () -> rules);
         this.logins =
                 new Logins(
                         metadata,
@@ -321,6 +324,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 return false;
             }
         }
+        Grants grants = grants(principal);
+        if (operation == Operation.READ
+                && !principal.isBroker()
+                && grants.rules.mayDenyOwnerOfTopics(principal, grants.groups, host, prefix)) {
+            return false;
+        }
         MetadataImage image = metadata.image();
         return principal.isBroker()
                 || TopicPrefixRules.allow(
@@ -383,6 +392,22 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
         Grants grants = grants(user);
         return grants.rules.withholdsCopies(user, grants.groups, host, null, address, false);
+    }
+
+    /** Returns true if a user must not read the copies that a topic has or could receive. */
+    public boolean deniesCopiesIn(Principal user, String host, String topic) {
+        Grants grants = grants(user);
+        return !user.isBroker() && grants.rules.deniesCopiesIn(user, grants.groups, host, topic);
+    }
+
+    /** Returns the topics of exchanges that have no copies. */
+    public CopyFreeTopics copyFreeTopics() {
+        return copyFree;
+    }
+
+    /** Returns the tenants in which users who are not stored can log in. */
+    public ExternalTenants externalTenants() {
+        return externalTenants;
     }
 
     @Override
@@ -535,7 +560,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 before.users().isEmpty() != after.users().isEmpty()
                         || records.stream()
                                 .anyMatch(it -> it instanceof RulePut || it instanceof RuleRemoved);
-        RuleBook next = rulesChanged ? new RuleBook(after) : rules;
+        RuleBook next = rulesChanged ? new RuleBook(after, copyFree) : rules;
         long stamp = changing.writeLock();
         try {
             rules = next;
@@ -552,6 +577,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             MetadataImage after,
             List<MetadataRecord> records,
             Set<Principal> revoked) {
+        if (records.stream().anyMatch(CopyFreeTopics::isChangedBy)) {
+            version.incrementAndGet();
+        }
         for (MetadataRecord record : records) {
             switch (record) {
                 case UserPut it -> userChanged(it.tenant(), it.name(), before, after, revoked);

@@ -14,16 +14,24 @@ import java.util.stream.Stream;
 /**
  * What the rules of one user or group mean for the topics that can hold copies and dead letters of
  * any other topic: AMQP's own, and those of RocketMQ's groups (ADR 92). A user who is denied to
- * read another topic reads them only by a rule that names them.
+ * read another topic reads them only by a rule that names them, unless they are {@link
+ * CopyFreeTopics}. So does a user who is denied to read their {@link TopicOwner}.
  *
  * @param ofAddresses the denials that follow for readers of single messages
  * @param ofTopics the denials that follow for readers of whole topics. These readers ignore a
  *     denial of a part of a topic, so nothing follows from it
+ * @param ofQueues matches all of AMQP's topics if any queue is denied
+ * @param ofExchanges matches all of AMQP's topics if any exchange is denied
  * @param exceptions the allowing rules that name such topics
  */
-record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exceptions) {
+record CopyRules(
+        RuleMatcher ofAddresses,
+        RuleMatcher ofTopics,
+        RuleMatcher ofQueues,
+        RuleMatcher ofExchanges,
+        RuleMatcher exceptions) {
     /** The prefix of AMQP's own topics. */
-    private static final String AMQP = "amq.";
+    static final String AMQP = "amq.";
 
     /** The prefixes of the retry and dead-letter topics of RocketMQ's groups. */
     private static final List<String> ROCKETMQ = List.of("rocketmq.retry.", "rocketmq.dlq.");
@@ -39,16 +47,33 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
     private static final String EXCLUSION = "^(?!amq\\.)";
 
     private static final CopyRules NONE =
-            new CopyRules(RuleMatcher.NONE, RuleMatcher.NONE, RuleMatcher.NONE);
+            new CopyRules(
+                    RuleMatcher.NONE,
+                    RuleMatcher.NONE,
+                    RuleMatcher.NONE,
+                    RuleMatcher.NONE,
+                    RuleMatcher.NONE);
 
-    /** Compiles rules that allow or deny reading topics. */
-    static CopyRules of(List<AccessRule> readRules) {
+    /** Compiles rules that allow or deny reading. */
+    static CopyRules of(List<AccessRule> rules) {
+        List<AccessRule> readRules =
+                rules.stream().filter(it -> it.resourceType() == ResourceType.TOPIC).toList();
         var compiled =
                 new CopyRules(
                         matcher(denials(readRules.stream())),
                         matcher(denials(readRules.stream().filter(CopyRules::mayCoverWholeTopic))),
+                        ofOwners(rules, ResourceType.QUEUE),
+                        ofOwners(rules, ResourceType.EXCHANGE),
                         matcher(readRules.stream().filter(CopyRules::isException)));
         return compiled.equals(NONE) ? NONE : compiled;
+    }
+
+    private static RuleMatcher ofOwners(List<AccessRule> rules, ResourceType type) {
+        return matcher(
+                rules.stream()
+                        .filter(it -> it.effect() == Effect.DENY && it.resourceType() == type)
+                        .map(it -> denial(it, AMQP))
+                        .distinct());
     }
 
     private static RuleMatcher matcher(Stream<AccessRule> rules) {

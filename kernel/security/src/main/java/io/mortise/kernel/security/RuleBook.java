@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * The rules of one metadata image, compiled for fast checks. Immutable. See {@link RuleMatcher} for
- * the few checks that allocate.
+ * the few checks that allocate. So do those of AMQP's topics for a user who is denied something.
  */
 final class RuleBook {
     private static final int TYPES = ResourceType.values().length;
@@ -83,6 +83,37 @@ final class RuleBook {
             return found;
         }
 
+        /** Returns true if the {@link TopicOwner} of a topic or an address is denied. */
+        boolean deniesOwner(
+                Principal user,
+                List<String> memberOf,
+                String host,
+                @Nullable Client client,
+                String name) {
+            ResourceType type = TopicOwner.typeOf(name);
+            if (!deniesAny(type, user, memberOf, host, name)) {
+                return false;
+            }
+            String owner = TopicOwner.of(name).name();
+            int read = Operations.bit(Operation.READ);
+            return owner == null
+                    || matches(Effect.DENY, user, memberOf, host, client, read, type, owner);
+        }
+
+        /**
+         * Returns true if the name begins with {@code amq.}, and any queue or exchange is denied.
+         */
+        boolean deniesAny(
+                ResourceType type,
+                Principal user,
+                List<String> memberOf,
+                String host,
+                String name) {
+            Function<CopyRules, RuleMatcher> denials =
+                    type == ResourceType.QUEUE ? CopyRules::ofQueues : CopyRules::ofExchanges;
+            return matchesCopies(denials, user, memberOf, host, null, name);
+        }
+
         /** Like {@link #matches}, for reading a topic that holds copies. */
         boolean matchesCopies(
                 Function<CopyRules, RuleMatcher> kind,
@@ -106,11 +137,13 @@ final class RuleBook {
         }
     }
 
+    private final CopyFreeTopics copyFree;
     private final boolean open;
     private final boolean usesClientIds;
     private final Map<TenantId, Pages> pages = new HashMap<>();
 
-    RuleBook(MetadataImage image) {
+    RuleBook(MetadataImage image, CopyFreeTopics copyFree) {
+        this.copyFree = copyFree;
         open = image.users().isEmpty() && image.rules().isEmpty();
         usesClientIds =
                 image.rules().values().stream()
@@ -165,6 +198,7 @@ final class RuleBook {
         List<AccessRule> stored =
                 pagesOf(principal, groups)
                         .flatMap(page -> page.rules.stream())
+                        .filter(it -> it.resourceType() == ResourceType.TOPIC)
                         .filter(RuleBook::isAboutReading)
                         .map(rule -> UserPlaceholder.resolve(rule, principal))
                         .filter(Objects::nonNull)
@@ -243,8 +277,7 @@ final class RuleBook {
                 rule.effect() == Effect.ALLOW
                         ? Operations.allowed(rule.operation())
                         : Operations.denied(rule.operation());
-        return rule.resourceType() == ResourceType.TOPIC
-                && (operations & Operations.bit(Operation.READ)) != 0;
+        return (operations & Operations.bit(Operation.READ)) != 0;
     }
 
     /** Returns true if there is neither a user nor a rule. */
@@ -315,10 +348,35 @@ final class RuleBook {
             String name,
             boolean wholeTopic) {
         Pages tenant = pages.get(user.tenant());
+        if (tenant == null) {
+            return false;
+        }
         Function<CopyRules, RuleMatcher> denials =
                 wholeTopic ? CopyRules::ofTopics : CopyRules::ofAddresses;
-        return tenant != null
-                && tenant.matchesCopies(denials, user, groups, host, client, name)
+        boolean denied =
+                (tenant.matchesCopies(denials, user, groups, host, client, name)
+                                && !copyFree.contains(user.tenant(), name))
+                        || tenant.deniesOwner(user, groups, host, client, name);
+        return denied
                 && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, client, name);
+    }
+
+    /** Returns true if a user must not read the copies that a topic has or could receive. */
+    boolean deniesCopiesIn(Principal user, List<String> groups, String host, String topic) {
+        Pages tenant = pages.get(user.tenant());
+        return tenant != null
+                && tenant.matchesCopies(CopyRules::ofAddresses, user, groups, host, null, topic)
+                && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, null, topic);
+    }
+
+    /** Returns true if a denied queue or exchange may own a topic whose name has the prefix. */
+    boolean mayDenyOwnerOfTopics(Principal user, List<String> groups, String host, String prefix) {
+        Pages tenant = pages.get(user.tenant());
+        String name = prefix.startsWith(CopyRules.AMQP) ? prefix + "*" : CopyRules.AMQP;
+        return tenant != null
+                && Stream.of(ResourceType.QUEUE, ResourceType.EXCHANGE)
+                        .filter(type -> TopicOwner.mayOwnTopicWith(type, prefix))
+                        .anyMatch(type -> tenant.deniesAny(type, user, groups, host, name))
+                && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, null, name);
     }
 }

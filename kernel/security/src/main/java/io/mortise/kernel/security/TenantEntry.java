@@ -27,17 +27,20 @@ final class TenantEntry {
     private final Metadata metadata;
     private final Tenants tenants;
     private final Memberships memberships;
+    private final ExternalTenants externalTenants;
     private final Security security;
     private final Supplier<RuleBook> rules;
 
     TenantEntry(
             Metadata metadata,
             Memberships memberships,
+            ExternalTenants externalTenants,
             Security security,
             Supplier<RuleBook> rules) {
         this.metadata = metadata;
         this.tenants = new Tenants(metadata);
         this.memberships = memberships;
+        this.externalTenants = externalTenants;
         this.security = security;
         this.rules = rules;
     }
@@ -65,11 +68,13 @@ final class TenantEntry {
     /**
      * Returns true if a visitor's name has rights that may be meant for a user of the tenant who
      * has not logged in yet. A stored user's name is unique. A permission for the virtual host is
-     * meant for a visitor, because the tenant's own users need none.
+     * meant for a visitor, because the tenant's own users need none. So are all rights in a tenant
+     * whose own users must be stored.
      */
     private boolean mayGetRightsOfNamesake(Principal visitor) {
         if (visitor.isBroker()
                 || visitor.anonymous()
+                || !externalTenants.contains(visitor.tenant())
                 || metadata.image().users().find(new UserKey(TenantId.DEFAULT, visitor.name()))
                         != null) {
             return false;

@@ -265,6 +265,7 @@ final class AmqpServer
         if (hosts.hasTopicPermissions(tenant)) {
             kinds.add("AMQP's topic permissions");
         }
+        kinds.addAll(hosts.deadLetterRestrictions(tenant));
         Limits limits = usage.limits();
         if (!limits.of(Limits.Subject.VIRTUAL_HOST, VirtualHosts.name(tenant)).isEmpty()) {
             kinds.add("the limits of the AMQP virtual host");

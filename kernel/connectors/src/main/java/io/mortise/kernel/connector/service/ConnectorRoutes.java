@@ -23,10 +23,13 @@ import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,6 +43,9 @@ final class ConnectorRoutes {
     private final ConnectorRuntime connectors;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
+    /** Held for reading while topics are sealed for a connector that is not stored yet. */
+    private final ReadWriteLock seals = new ReentrantReadWriteLock();
+
     private ConnectorRoutes(ConnectorRuntime connectors) {
         this.connectors = connectors;
     }
@@ -49,7 +55,10 @@ final class ConnectorRoutes {
         ConnectorRoutes routes = new ConnectorRoutes(connectors);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
-                "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
+                "POST",
+                "/connectors",
+                Right.CHECKED_BY_HANDLER,
+                call -> routes.defining(it -> routes.create(call, it)).handle(call));
         router.route(
                 "POST",
                 "/connectors/validate",
@@ -163,8 +172,37 @@ final class ConnectorRoutes {
         }
     }
 
-    private Object create(ConnectorDefinition definition) {
-        connectors.create(definition).toCompletableFuture().join();
+    /** Keeps the topics that a connector reads free of copies that the caller must not read. */
+    private void sealTopics(AdminCall call, ConnectorDefinition connector) {
+        List<String> topics = new ArrayList<>(connectors.catalog().tables(connector));
+        if (!connectors.catalog().isSource(connector)) {
+            topics.addAll(connector.topics());
+        }
+        for (String topic : topics) {
+            call.rights().sealIfCopiesAreDenied(connector.tenant(), topic, connector.name());
+        }
+    }
+
+    /** Does nothing while a connector is being created. A later call then removes the seals. */
+    private void removeUnusedSeals(AdminCall call) {
+        if (seals.writeLock().tryLock()) {
+            try {
+                call.rights().removeUnusedSeals();
+            } finally {
+                seals.writeLock().unlock();
+            }
+        }
+    }
+
+    private Object create(AdminCall call, ConnectorDefinition definition) {
+        seals.readLock().lock();
+        try {
+            sealTopics(call, definition);
+            connectors.create(definition).toCompletableFuture().join();
+        } finally {
+            seals.readLock().unlock();
+            removeUnusedSeals(call);
+        }
         return row(definition);
     }
 
@@ -241,16 +279,16 @@ final class ConnectorRoutes {
 
     private Object tryNew(AdminCall call) {
         AdminCall.Body body = call.body("name", "plugin", "topics", "settings", "sample", "limit");
-        return trial(defined(call, body), body);
+        return trial(call, defined(call, body), body);
     }
 
     private Object tryExisting(AdminCall call) {
         ConnectorDefinition definition = existing(call.variable("name"));
         judgeTopics(call, definition);
-        return trial(definition, call.optionalBody("sample", "limit"));
+        return trial(call, definition, call.optionalBody("sample", "limit"));
     }
 
-    private Object trial(ConnectorDefinition definition, AdminCall.Body body) {
+    private Object trial(AdminCall call, ConnectorDefinition definition, AdminCall.Body body) {
         int limit = body.integer("limit", DEFAULT_TRIAL_RECORDS);
         if (limit < 1 || limit > SinkTrial.MAX_RECORDS) {
             throw AdminCall.invalid("'limit' must be from 1 to " + SinkTrial.MAX_RECORDS);
@@ -258,7 +296,10 @@ final class ConnectorRoutes {
         if (body.has("sample") && body.has("limit")) {
             throw AdminCall.invalid("give either 'sample' or 'limit'");
         }
-        return connectors.trial(definition, body.has("sample") ? sample(body) : null, limit);
+        Object result =
+                connectors.trial(definition, body.has("sample") ? sample(body) : null, limit);
+        judgeTopics(call, definition); // A topic may have received its first copy meanwhile.
+        return result;
     }
 
     private static SampleRecord sample(AdminCall.Body body) {
@@ -283,7 +324,10 @@ final class ConnectorRoutes {
                                 call.variable("name"),
                                 body.has("topics") ? body.texts("topics") : null,
                                 body.map("settings"),
-                                next -> judgeTopics(call, next))
+                                next -> {
+                                    judgeTopics(call, next);
+                                    sealTopics(call, next);
+                                })
                         .toCompletableFuture()
                         .join();
         return row(changed);
@@ -292,6 +336,7 @@ final class ConnectorRoutes {
     private @Nullable Object remove(AdminCall call) {
         requireNamedTenant(call);
         connectors.remove(call.variable("name")).toCompletableFuture().join();
+        removeUnusedSeals(call);
         return null;
     }
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The routes for {@code /definitions}, which export and import all declared objects as one
@@ -127,12 +128,24 @@ final class DefinitionRoutes {
                 }
             }
         }
-        return ManagementJson.object(
-                "parameters", parameters,
-                "policies", policies,
-                "queues", queues,
-                "exchanges", exchanges,
-                "bindings", bindings);
+        Map<String, @Nullable Object> declared =
+                ManagementJson.object(
+                        "parameters", parameters,
+                        "policies", policies,
+                        "queues", queues,
+                        "exchanges", exchanges,
+                        "bindings", bindings);
+        List<String> omitted = tenants.stream().flatMap(this::omissions).toList();
+        if (!omitted.isEmpty()) {
+            declared.put("mortise_omitted", omitted);
+        }
+        return declared;
+    }
+
+    /** Names the restrictions that an import of the definitions would not restore. */
+    private Stream<String> omissions(TenantId tenant) {
+        return hosts.deadLetterRestrictions(tenant).stream()
+                .map(it -> "vhost '%s': %s".formatted(VirtualHosts.name(tenant), it));
     }
 
     /** Converts an operator policy to a parameter, as which definitions store it. */

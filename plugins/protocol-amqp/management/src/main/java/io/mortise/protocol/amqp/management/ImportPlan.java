@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.protocol.amqp.host.DeadLetterRights;
 import io.mortise.protocol.amqp.host.HostMetadata;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
-import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.TopicPermission;
 import io.mortise.protocol.amqp.host.TopicPermissions;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -214,9 +214,10 @@ final class ImportPlan {
         if (author == null) {
             return policy;
         }
-        TopicDenials denials = hosts.denials(author, caller.host());
-        PolicyRoutes.checkDenials(denials, hosts.exists(tenant) ? hosts.of(tenant) : null, policy);
-        return PolicyRoutes.restrictKey(denials, policy, caller.is(Tag.ADMINISTRATOR));
+        DeadLetterRights rights =
+                hosts.deadLetterRights(author, caller.host(), !caller.is(Tag.ADMINISTRATOR));
+        PolicyRoutes.check(rights, hosts.exists(tenant) ? hosts.of(tenant) : null, policy);
+        return PolicyRoutes.withAuthor(rights, policy);
     }
 
     private static Binding binding(Fields it) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.protocol.amqp.host.DeadLetterRights;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policies.Kind;
 import io.mortise.protocol.amqp.host.Policy;
@@ -10,6 +11,7 @@ import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -84,20 +86,12 @@ final class PolicyRoutes {
     private Object put(Call call) {
         Policies policies = changed(call);
         Policy policy = policy(call.variable("name"), call.body());
-        TopicDenials denials = hosts.denials(call.actor(hosts), call.caller().host());
-        VirtualHost host = hosts.of(call.actor(hosts).tenant());
-        checkDenials(denials, host, policy);
-        // An administrator can give itself any permission.
-        boolean administrator = call.caller().is(Tag.ADMINISTRATOR);
-        if (!administrator && !policy.hasSameContent(policies.find(kind, policy.name()))) {
-            String missing =
-                    denials.missingDeadLetterRight(
-                            deadLetterExchange(host, policy), policy.deadLetterRoutingKey());
-            if (missing != null) {
-                throw ApiException.notAuthorised(missing);
-            }
-        }
-        return Answer.put(put(policies, kind, restrictKey(denials, policy, administrator)));
+        Principal author = call.actor(hosts);
+        DeadLetterRights rights =
+                hosts.deadLetterRights(
+                        author, call.caller().host(), !call.caller().is(Tag.ADMINISTRATOR));
+        check(rights, hosts.of(author.tenant()), policy);
+        return Answer.put(put(policies, kind, withAuthor(rights, policy)));
     }
 
     /**
@@ -108,7 +102,7 @@ final class PolicyRoutes {
      * topics. That does not cover the topic of an exchange, so such a key counts even if no queue
      * exists.
      */
-    static @Nullable Object deadLetterExchange(@Nullable VirtualHost host, Policy policy) {
+    private static @Nullable Object deadLetterExchange(@Nullable VirtualHost host, Policy policy) {
         boolean mayNameTopic =
                 policy.deadLetterRoutingKey() instanceof String key
                         && (TopicDenials.namesTopicOfExchange(key)
@@ -123,30 +117,32 @@ final class PolicyRoutes {
     }
 
     /**
-     * Returns the policy with its dead letter routing key restricted if its author may not use that
-     * key with {@code amq.topic}. A queue that is declared later can name that exchange.
-     *
-     * @param onlyDenials true if the author needs no rule that allows the key's topic
+     * Returns the policy to store. Its dead letter routing key is restricted if the author may not
+     * use it with {@code amq.topic}, because a queue that is declared later can name that exchange.
      */
-    static Policy restrictKey(TopicDenials denials, Policy policy, boolean onlyDenials) {
+    static Policy withAuthor(DeadLetterRights rights, Policy policy) {
         Object key = policy.deadLetterRoutingKey();
-        if (key == null) {
+        if (key == null && policy.deadLetterExchange() == null) {
             return policy;
         }
-        boolean denied = denials.refusalOfDeadLetters(Exchange.AMQ_TOPIC) != null;
-        boolean lacksRight =
-                !onlyDenials && denials.missingDeadLetterRight(Exchange.AMQ_TOPIC, key) != null;
-        return policy.withKeyRestricted(denied || lacksRight);
+        return policy.withAuthor(rights.author())
+                .withKeyRestricted(
+                        key != null && rights.refusalOfRoute(Exchange.AMQ_TOPIC, key) != null);
     }
 
-    /** Refuses a policy whose dead letters could reveal a topic that its author is denied. */
-    static void checkDenials(TopicDenials denials, @Nullable VirtualHost host, Policy policy) {
+    /** Returns why the author may not create a policy's dead letter route, or null if it may. */
+    static @Nullable String refusal(
+            DeadLetterRights rights, @Nullable VirtualHost host, Policy policy) {
+        return rights.refusalOfRoute(
+                deadLetterExchange(host, policy), policy.deadLetterRoutingKey());
+    }
+
+    /** Refuses a new or changed policy whose dead letter route the author may not create. */
+    static void check(DeadLetterRights rights, @Nullable VirtualHost host, Policy policy) {
         boolean unchanged =
                 host != null
                         && policy.hasSameContent(host.policies().find(Kind.POLICY, policy.name()));
-        String refusal =
-                denials.refusalOfDeadLetters(
-                        unchanged ? policy.deadLetterExchange() : deadLetterExchange(host, policy));
+        String refusal = unchanged ? null : refusal(rights, host, policy);
         if (refusal != null) {
             throw ApiException.notAuthorised(refusal);
         }

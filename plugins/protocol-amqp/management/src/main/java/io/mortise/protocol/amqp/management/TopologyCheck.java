@@ -10,11 +10,11 @@ import io.mortise.protocol.amqp.codec.method.ExchangeDeclare;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.codec.method.QueueDeclare;
 import io.mortise.protocol.amqp.handler.Declarations;
+import io.mortise.protocol.amqp.host.DeadLetterRights;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policy;
 import io.mortise.protocol.amqp.host.StreamArguments;
-import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.mapping.Addresses;
@@ -162,15 +162,12 @@ final class TopologyCheck {
             return !refusals.isEmpty();
         }
         Declarations.checkNew(request, hostName);
+        VirtualHost host = stored.host();
         if (wanted.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
             require(Operation.READ, ResourceType.QUEUE, wanted.name());
             requireWrite(exchange);
-            refuseIf(
-                    denials()
-                            .missingDeadLetterRight(
-                                    exchange, wanted.arguments().get("x-dead-letter-routing-key")));
+            refuseIf(deadLetterRights().refusalOfQueue(host, request));
         }
-        VirtualHost host = stored.host();
         if (host != null
                 && StreamArguments.isStream(request.arguments())
                 && host.streams().wouldReplaceMessages(wanted.name())) {
@@ -280,15 +277,13 @@ final class TopologyCheck {
         table(wanted.definition(), "definition");
         field = "";
         requirePolicymaker(wanted);
-        Policy policy = toPolicy(wanted);
-        Object exchange = PolicyRoutes.deadLetterExchange(stored.host(), policy);
-        refuseIf(denials().refusalOfDeadLetters(exchange));
-        refuseIf(denials().missingDeadLetterRight(exchange, policy.deadLetterRoutingKey()));
+        refuseIf(PolicyRoutes.refusal(deadLetterRights(), stored.host(), toPolicy(wanted)));
         return true;
     }
 
-    private TopicDenials denials() {
-        return inside.hosts().denials(actor.principal(), actor.host());
+    private DeadLetterRights deadLetterRights() {
+        return inside.hosts()
+                .deadLetterRights(actor.principal(), actor.host(), /* needsGrants= */ true);
     }
 
     private static void refuseIf(@Nullable String refusal) {
@@ -297,9 +292,9 @@ final class TopologyCheck {
         }
     }
 
-    /** Returns the policy, with its dead letter routing key restricted to the actor's rights. */
+    /** Returns the policy, with the actor as the author of its dead letter route. */
     Policy policyToStore(PolicyObject wanted) {
-        return PolicyRoutes.restrictKey(denials(), toPolicy(wanted), /* onlyDenials= */ false);
+        return PolicyRoutes.withAuthor(deadLetterRights(), toPolicy(wanted));
     }
 
     private static Policy toPolicy(PolicyObject wanted) {

@@ -42,11 +42,13 @@ final class BoundFilters {
     private final TenantId tenant;
     private final Topics topics;
     private final RoutingTable table;
+    private final CopyMarks marks;
 
-    BoundFilters(TenantId tenant, Topics topics, RoutingTable table) {
+    BoundFilters(TenantId tenant, Topics topics, RoutingTable table, CopyMarks marks) {
         this.tenant = tenant;
         this.topics = topics;
         this.table = table;
+        this.marks = marks;
     }
 
     /**
@@ -131,6 +133,7 @@ final class BoundFilters {
             return CompletableFuture.completedFuture(null);
         }
         return topics.create(topicSpec(tenant, topic))
+                .thenCompose(_ -> marks.created(new CopyMarks.Key(tenant, topic)))
                 .handleAsync(
                         (_, failure) -> {
                             if (failure != null && !isThere(failure)) {

@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
+import io.mortise.protocol.amqp.mapping.SharedAddresses;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.plugin.Metrics.Counter;
@@ -25,11 +26,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -37,8 +41,8 @@ import java.util.stream.Collectors;
 /**
  * Publishes the dead letters of one virtual host's queues to their dead letter exchanges,
  * independently of client connections. A queue removes a dead letter once it is durable in every
- * target queue or has no target, so delivery is at least once. Confined to the lane of its
- * publisher.
+ * target queue or has no target, so delivery is at least once. A letter that the author of its
+ * route may not publish stays in its queue. Confined to the lane of its publisher.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
@@ -49,7 +53,24 @@ final class DeadLetters {
     /** The delay before a dead letter that could not be published is retried. */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The maximum number of denied letters of one queue that later letters can pass. */
+    private static final int MAX_DENIED = 10_000;
+
+    /** The maximum time until denied letters are checked again, if no right has changed. */
+    private static final long MAX_DENIED_MILLIS = 60_000;
+
+    /** The result of an attempt to publish a dead letter. */
+    private enum Outcome {
+        FINISHED,
+        /** No queue accepts the letter now. */
+        HELD,
+        /** The author of the route may not publish the letter. */
+        DENIED
+    }
+
     private final VirtualHost host;
+    private final RouteCheck routes;
+    private final SharedAddresses addresses = new SharedAddresses();
     private final InternalPublisher publisher;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -63,12 +84,14 @@ final class DeadLetters {
     DeadLetters(
             VirtualHost host,
             InternalPublisher publisher,
+            RouteCheck routes,
             Clock clock,
             Scheduler scheduler,
             Counter published,
             Counter held) {
         this.host = host;
         this.publisher = publisher;
+        this.routes = routes;
         this.clock = clock;
         this.scheduler = scheduler;
         this.published = published;
@@ -121,23 +144,63 @@ final class DeadLetters {
     void publishRefused(
             DeclaredQueue queue, DeadLetter letter, DeadLetterTarget target, ByteBuf payload) {
         Letters letters = sources.get(queue);
-        if (letters == null) {
-            publish(letter, target, payload, _ -> {});
-        } else {
+        if (letters != null) {
             letters.departures.refused(1);
-            publish(letter, target, payload, _ -> letters.departures.refused(-1));
         }
+        Consumer<Outcome> then =
+                _ -> {
+                    if (letters != null) {
+                        letters.departures.refused(-1);
+                    }
+                };
+        var routed = new RoutedLetter(queue, target, letter, letter.origins(), null);
+        CompletionStage<?> marking = publish(routed, payload, then);
+        if (marking != null) {
+            publishWhenMarked(marking, routed, payload.retainedDuplicate(), then);
+        }
+    }
+
+    /**
+     * Publishes a refused message once its topic has a copy mark.
+     *
+     * @param payload taken
+     */
+    private void publishWhenMarked(
+            CompletionStage<?> marking,
+            RoutedLetter routed,
+            ByteBuf payload,
+            Consumer<Outcome> then) {
+        var _ =
+                marking.whenCompleteAsync(
+                        (_, failure) -> {
+                            try {
+                                if (failure != null || !publisher.isOpen()) {
+                                    then.accept(Outcome.HELD);
+                                    return;
+                                }
+                                CompletionStage<?> again = publish(routed, payload, then);
+                                if (again != null) {
+                                    publishWhenMarked(again, routed, payload.retain(), then);
+                                }
+                            } finally {
+                                payload.release();
+                            }
+                        },
+                        publisher.lane());
     }
 
     /**
      * Publishes a dead letter to its exchange.
      *
      * @param payload borrowed
-     * @param then called on the lane with true if the letter is finished, or false if it needs a
-     *     retry
+     * @param then called on the lane, but only if this method returns null
+     * @return null, or the change of a {@linkplain CopyMarks copy mark} after which this call must
+     *     be repeated
      */
-    private void publish(
-            DeadLetter letter, DeadLetterTarget target, ByteBuf payload, Consumer<Boolean> then) {
+    private @Nullable CompletionStage<?> publish(
+            RoutedLetter routed, ByteBuf payload, Consumer<Outcome> then) {
+        DeadLetterTarget target = routed.target();
+        DeadLetter letter = routed.letter();
         String name = target.exchange();
         Exchange exchange =
                 name.equals(Exchange.DEFAULT)
@@ -145,27 +208,59 @@ final class DeadLetters {
                         : host.table().exchange(name);
         if (exchange == null) {
             finishUnrouted(name, !target.untilRouted(), then);
-            return;
+            return null;
         }
-        BasicProperties properties = letter.properties();
-        FieldTable headers = properties.headers();
-        Targets found = Targets.find(host, exchange, letter.keys(), properties);
+        FieldTable headers = letter.properties().headers();
+        Targets found = Targets.find(host, exchange, letter.keys(), letter.properties());
         Set<String> cycling =
                 found.queues().stream()
                         .filter(queue -> Deaths.isCycle(headers, queue))
                         .collect(Collectors.toUnmodifiableSet());
-        String key = letter.keys().all().getFirst();
         if (found.chosen()
                 && target.routingKey() == null
-                && TopicDenials.namesTopicOfExchange(key)) {
+                && TopicDenials.namesTopicOfExchange(letter.keys().all().getFirst())) {
             warnOfReservedKey();
             found = found.asCopies(cycling, host);
         }
-        Targets targets = found.without(cycling, host).admitted();
+        found = found.without(cycling, host);
+        String refusal = routes.refusal(routed, found);
+        if (refusal != null) {
+            host.warnings()
+                    .deadLetterDenied(
+                            routed.queue().name(), target, refusal, routed.stored() != null);
+            then.accept(Outcome.DENIED);
+            return null;
+        }
+        String topic = routed.origins().isEmpty() ? null : found.topicOfExchange();
+        if (topic != null) {
+            var key = new CopyMarks.Key(host.tenant(), topic);
+            CopyMarks.Admission admission = host.copyMarks().admit(key);
+            if (admission == CopyMarks.Admission.NEEDS_MARK) {
+                return host.copyMarks().markCopied(key);
+            } else if (admission == CopyMarks.Admission.SEALED) {
+                host.warnings().topicSealed(topic);
+                found = found.asCopies(cycling, host);
+            }
+        }
+        append(routed, found.admitted(), !cycling.isEmpty(), payload, then);
+        return null;
+    }
+
+    private void append(
+            RoutedLetter routed,
+            Targets targets,
+            boolean inCycle,
+            ByteBuf payload,
+            Consumer<Outcome> then) {
+        DeadLetterTarget target = routed.target();
+        DeadLetter letter = routed.letter();
+        BasicProperties properties = letter.properties();
+        String name = target.exchange();
+        String key = letter.keys().all().getFirst();
         if (!targets.refusing().isEmpty()) {
             if (targets.queues().isEmpty() || target.untilRouted()) {
                 targets.refusing().forEach(queue -> host.warnings().deadLetterHeld(queue.name()));
-                then.accept(false);
+                then.accept(Outcome.HELD);
                 return;
             }
             targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
@@ -173,7 +268,7 @@ final class DeadLetters {
         host.histories().remember(host.table(), targets, name, key, properties, payload);
         int count = targets.count();
         if (count == 0) {
-            finishUnrouted(name, !target.untilRouted() || !cycling.isEmpty(), then);
+            finishUnrouted(name, !target.untilRouted() || inCycle, then);
             return;
         }
         int[] missing = {count};
@@ -187,17 +282,17 @@ final class DeadLetters {
                 refusal -> {
                     failed[0] |= refusal != null;
                     if (--missing[0] == 0) {
-                        then.accept(!failed[0]);
+                        then.accept(failed[0] ? Outcome.HELD : Outcome.FINISHED);
                     }
                 });
         published.add(1);
     }
 
-    private void finishUnrouted(String exchange, boolean dropped, Consumer<Boolean> then) {
+    private void finishUnrouted(String exchange, boolean dropped, Consumer<Outcome> then) {
         if (dropped) {
             host.warnings().deadLetterDropped(exchange);
         }
-        then.accept(dropped);
+        then.accept(dropped ? Outcome.FINISHED : Outcome.HELD);
     }
 
     private void warnOfReservedKey() {
@@ -216,7 +311,16 @@ final class DeadLetters {
         private final DeclaredQueue queue;
         private final DeadLetterCompletion departures;
         private final QueueConsumer consumer;
+
+        /** The tags of the denied letters, which stay unsettled so that later ones can pass. */
+        private final List<Long> denied = new ArrayList<>(0);
+
+        private boolean closed;
         private boolean waiting;
+
+        /** True while the next letter waits for the copy mark of its topic. */
+        private boolean marking;
+
         private boolean warned;
 
         /** The expiration of the first expired letter: empty if it had none, null before it. */
@@ -230,13 +334,14 @@ final class DeadLetters {
         }
 
         void resume() {
-            if (waiting) {
+            if (waiting && !marking && !closed) {
                 waiting = false;
                 consumer.resume();
             }
         }
 
         void close() {
+            closed = true;
             consumer.close();
             departures.end();
         }
@@ -244,13 +349,14 @@ final class DeadLetters {
         @Override
         public boolean deliver(QueueDelivery delivery) {
             DeadLetterTarget target = queue.settings().deadLetters();
-            if (!publisher.takes()) {
+            if (marking || !publisher.takes()) {
                 waiting = true;
                 return false;
             }
             long tag = delivery.tag();
             if (target == null) {
-                settle(tag, true); // the policy that enabled dead-lettering was removed
+                // The policy that enabled dead-lettering was removed.
+                publisher.lane().execute(() -> acknowledge(tag));
                 return true;
             }
             if (!warned && delivery.stored().timestampMillis() < startMillis) {
@@ -271,8 +377,41 @@ final class DeadLetters {
                             reason,
                             target.routingKey(),
                             now);
-            publish(letter, target, delivery.stored().payload(), done -> settle(tag, done));
-            return true;
+            List<String> origins = new ArrayList<>(letter.origins());
+            origins.addAll(addresses.of(delivery.stored()));
+            long rulesVersion = routes.version();
+            CompletionStage<?> mark =
+                    publish(
+                            new RoutedLetter(queue, target, letter, origins, delivery.stored()),
+                            delivery.stored().payload(),
+                            outcome -> settle(tag, outcome, rulesVersion, target));
+            if (mark != null) {
+                pauseUntil(mark);
+            }
+            return mark == null;
+        }
+
+        private void pauseUntil(CompletionStage<?> mark) {
+            marking = true;
+            waiting = true;
+            Runnable proceed =
+                    () -> {
+                        marking = false;
+                        resume();
+                    };
+            var _ =
+                    mark.whenComplete(
+                            (_, failure) -> {
+                                if (failure == null) {
+                                    publisher.lane().execute(proceed);
+                                } else {
+                                    later(proceed);
+                                }
+                            });
+        }
+
+        private void later(Runnable task) {
+            scheduler.schedule(() -> publisher.lane().execute(task), AGAIN_NANOS);
         }
 
         /** Messages with different expirations can expire in another order than they arrived. */
@@ -288,8 +427,49 @@ final class DeadLetters {
         }
 
         /** Settles a dead letter in a separate task, because a queue callback may be running. */
-        private void settle(long tag, boolean done) {
-            publisher.lane().execute(done ? () -> acknowledge(tag) : () -> hold(tag));
+        private void settle(long tag, Outcome outcome, long rulesVersion, DeadLetterTarget target) {
+            Runnable task =
+                    switch (outcome) {
+                        case FINISHED -> () -> acknowledge(tag);
+                        case HELD -> () -> hold(tag);
+                        case DENIED -> () -> keep(tag, rulesVersion, target);
+                    };
+            publisher.lane().execute(task);
+        }
+
+        private void keep(long tag, long rulesVersion, DeadLetterTarget target) {
+            if (closed) {
+                return;
+            } else if (denied.isEmpty()) {
+                long sinceNanos = clock.nanoTime();
+                later(() -> watchDenied(rulesVersion, target, sinceNanos));
+            }
+            denied.add(tag);
+            departures.held(1);
+            consumer.prefetch(MAX_UNDER_WAY + Math.min(denied.size(), MAX_DENIED));
+        }
+
+        /**
+         * Returns the denied letters to the queue once the rights or the route have changed. They
+         * are also returned before the queue's consumer timeout would invalidate their tags.
+         */
+        private void watchDenied(long rulesVersion, DeadLetterTarget target, long sinceNanos) {
+            if (closed) {
+                return;
+            }
+            long timeout = queue.settings().options().acknowledgeWithinMillis();
+            long maxMillis =
+                    timeout < 0 ? MAX_DENIED_MILLIS : Math.min(MAX_DENIED_MILLIS, timeout / 2);
+            if (routes.version() == rulesVersion
+                    && target.equals(queue.settings().deadLetters())
+                    && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - sinceNanos) < maxMillis) {
+                later(() -> watchDenied(rulesVersion, target, sinceNanos));
+                return;
+            }
+            consumer.prefetch(MAX_UNDER_WAY);
+            denied.forEach(consumer::giveBack);
+            departures.held(-denied.size());
+            denied.clear();
         }
 
         private void acknowledge(long tag) {
@@ -301,7 +481,7 @@ final class DeadLetters {
         private void hold(long tag) {
             held.add(1);
             departures.held(1);
-            scheduler.schedule(() -> publisher.lane().execute(() -> release(tag)), AGAIN_NANOS);
+            later(() -> release(tag));
         }
 
         private void release(long tag) {
@@ -313,6 +493,7 @@ final class DeadLetters {
         public void closed(Refusal reason) {
             LOG.debug(
                     "Stopped forwarding the dead letters of queue '{}': {}", queue.name(), reason);
+            closed = true;
             sources.remove(queue, this);
             departures.end();
         }

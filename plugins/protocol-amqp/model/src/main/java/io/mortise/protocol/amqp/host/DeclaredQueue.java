@@ -40,8 +40,10 @@ public final class DeclaredQueue {
 
     private static final String ARGUMENTS = "amqp.arguments";
     private static final String AUTO_DELETE = "amqp.auto-delete";
+    private static final String AUTHOR = "amqp.author";
 
     private final Queue queue;
+    private final @Nullable RouteAuthor author;
     private final boolean autoDelete;
     private final @Nullable Object owner;
     private final FieldTable arguments;
@@ -66,6 +68,8 @@ public final class DeclaredQueue {
             QueueSettings settings,
             Clock clock) {
         this.queue = queue;
+        String storedAuthor = queue.spec().attributes().get(AUTHOR);
+        this.author = storedAuthor == null ? null : RouteAuthor.of(storedAuthor);
         this.autoDelete = autoDelete;
         this.owner = owner;
         this.arguments = arguments;
@@ -94,8 +98,11 @@ public final class DeclaredQueue {
                     : new Request(name, durable, autoDelete, owner, typed);
         }
 
-        QueueSpec spec(TenantId tenant, QueueSettings settings) {
+        QueueSpec spec(TenantId tenant, QueueSettings settings, @Nullable RouteAuthor author) {
             Map<String, String> attributes = new HashMap<>();
+            if (author != null) {
+                attributes.put(AUTHOR, author.text());
+            }
             if (!arguments.isEmpty()) {
                 ByteBuf table = Unpooled.buffer();
                 arguments.write(table);
@@ -187,6 +194,14 @@ public final class DeclaredQueue {
     /** Returns the connection that owns this exclusive queue, or null. */
     public @Nullable Object owner() {
         return owner;
+    }
+
+    /**
+     * Returns the user who has set the dead letter exchange or routing key in the arguments. It is
+     * null if they have neither, or if the queue was stored without an author.
+     */
+    @Nullable RouteAuthor author() {
+        return author;
     }
 
     public FieldTable arguments() {

@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
@@ -95,6 +96,38 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    /**
+     * Called for a dead letter that the author of its route may not publish.
+     *
+     * @param kept false if the queue has refused the message, and so cannot keep it
+     */
+    void deadLetterDenied(String queue, DeadLetterTarget target, String reason, boolean kept) {
+        String message =
+                "Queue '{}' in vhost '{}' {} dead letters for exchange '{}' with {}, because {}."
+                        + " They are checked against the user who has set this route. Give that"
+                        + " user the right, or change the route";
+        if (isFirst(message, queue)) {
+            LOG.warn(
+                    message,
+                    printable(queue),
+                    host,
+                    kept ? "keeps" : "drops",
+                    printable(target.exchange()),
+                    target.routingKey() == null
+                            ? "their own keys"
+                            : "key '" + printable(target.routingKey()) + "'",
+                    printable(reason));
+        }
+    }
+
+    void topicSealed(String topic) {
+        warn(
+                "Topic '{}' in vhost '{}' is read by a connector whose author is denied another"
+                        + " topic. Until that connector is deleted, dead letters that came from"
+                        + " amq.topic reach the bound queues, but not this topic",
+                topic);
+    }
+
     void deadLetterDropped(String exchange) {
         warn(
                 "Dead letters for exchange '{}' in vhost '{}' are dropped, because it does not"
@@ -141,10 +174,18 @@ public final class DeliveryWarnings {
     }
 
     private void warn(String message, String subject) {
+        if (isFirst(message, subject)) {
+            LOG.warn(message, printable(subject), host);
+        }
+    }
+
+    private boolean isFirst(String message, String subject) {
         Set<String> subjects =
                 subjectsByMessage.computeIfAbsent(message, _ -> ConcurrentHashMap.newKeySet());
-        if (subjects.size() < MAX_SUBJECTS && subjects.add(subject)) {
-            LOG.warn(message, subject.replaceAll("\\p{Cntrl}", "?"), host);
-        }
+        return subjects.size() < MAX_SUBJECTS && subjects.add(subject);
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cntrl}", "?");
     }
 }

@@ -192,8 +192,8 @@ public final class Policies {
     }
 
     /**
-     * Returns the policy to store. An unchanged policy keeps its flag, so that a repeated import
-     * neither lifts a restriction nor disables another user's key.
+     * Returns the policy to store. An unchanged policy keeps its flag and its author, so that a
+     * repeated import neither lifts a restriction nor disables another user's key.
      */
     private Policy toStore(Policy policy, @Nullable Policy before) {
         if (before != null && policy.hasSameContent(before)) {
@@ -237,17 +237,17 @@ public final class Policies {
     }
 
     /**
-     * Returns the merged definition for a queue, without a restricted key that would apply to
-     * {@code amq.topic}. The dead letters then keep their own keys, for which the queue's creator
-     * was checked.
+     * Returns the policies of a queue, without a restricted key that would apply to {@code
+     * amq.topic}. The dead letters then keep their own keys, for which the queue's creator was
+     * checked.
      */
-    Map<String, Object> definitionFor(String queue, FieldTable arguments) {
+    Effective effectiveFor(String queue, FieldTable arguments) {
         Effective effective = ofQueue(queue, DeclaredQueue.type(arguments));
         Policy policy = effective.policy();
         if (policy == null
                 || !policy.keyRestricted()
                 || !deadLettersToTopicsWithoutKey(arguments)) {
-            return effective.definition();
+            return effective;
         }
         Entry entry = of(Kind.POLICY).get(policy.name());
         if (entry != null && !entry.warned.getAndSet(true)) {
@@ -262,7 +262,7 @@ public final class Policies {
         }
         Map<String, Object> definition = new HashMap<>(effective.definition());
         definition.remove("dead-letter-routing-key");
-        return definition;
+        return new Effective(policy, effective.operatorPolicy(), definition);
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.regex.PatternSyntaxException;
  *     value is a String, Long, Boolean or a List of these
  * @param keyRestricted whether the author lacked the rights to use the dead letter routing key with
  *     {@code amq.topic}. No API shows or accepts this flag
+ * @param author the user who has set the dead letter exchange or routing key. It is null if the
+ *     policy has neither, or was stored without an author
  */
 public record Policy(
         String name,
@@ -27,7 +29,8 @@ public record Policy(
         Target target,
         long priority,
         Map<String, Object> definition,
-        boolean keyRestricted) {
+        boolean keyRestricted,
+        @Nullable RouteAuthor author) {
 
     /** Creates a policy whose dead letter routing key applies to every exchange. */
     public Policy(
@@ -36,7 +39,7 @@ public record Policy(
             Target target,
             long priority,
             Map<String, Object> definition) {
-        this(name, pattern, target, priority, definition, false);
+        this(name, pattern, target, priority, definition, false, null);
     }
 
     /**
@@ -63,12 +66,19 @@ public record Policy(
 
     /** Returns a copy with the given value of {@link #keyRestricted}. */
     public Policy withKeyRestricted(boolean restricted) {
-        return new Policy(name, pattern, target, priority, definition, restricted);
+        return new Policy(name, pattern, target, priority, definition, restricted, author);
     }
 
-    /** Returns true if the policies are equal except for {@link #keyRestricted}. */
+    /** Returns a copy with the given {@link #author}. */
+    public Policy withAuthor(@Nullable RouteAuthor user) {
+        return new Policy(name, pattern, target, priority, definition, keyRestricted, user);
+    }
+
+    /**
+     * Returns true if the policies are equal except for {@link #keyRestricted} and {@link #author}.
+     */
     public boolean hasSameContent(@Nullable Policy other) {
-        return other != null && equals(other.withKeyRestricted(keyRestricted));
+        return other != null && equals(other.withKeyRestricted(keyRestricted).withAuthor(author));
     }
 
     /** Returns the value of {@code dead-letter-exchange}, or null if it is not set. */

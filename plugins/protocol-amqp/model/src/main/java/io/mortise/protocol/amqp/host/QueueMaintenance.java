@@ -63,6 +63,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                 new DeadLetters(
                         host,
                         publisher,
+                        new RouteCheck(context, host),
                         context.clock(),
                         context.scheduler(),
                         context.metrics()
@@ -107,8 +108,9 @@ final class QueueMaintenance implements InternalPublisher.Events {
                     QueueSettings.of(
                             FieldTable.EMPTY, Map.of()); // a stream's limits apply to its log
         } else {
-            Map<String, Object> policies = policies(name, arguments);
-            settings = QueueSettings.of(arguments, policies);
+            Policies.Effective effective = host.policies().effectiveFor(name, arguments);
+            Map<String, Object> policies = effective.definition();
+            settings = QueueSettings.of(arguments, policies, effective.policy());
             host.warnings().configured(name, arguments, policies, settings.options());
         }
         QueueSettings known = last;
@@ -121,7 +123,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
 
     /** Returns the merged policy definition for a queue with this name and these arguments. */
     Map<String, Object> policies(String name, FieldTable arguments) {
-        return host.policies().definitionFor(name, arguments);
+        return host.policies().effectiveFor(name, arguments).definition();
     }
 
     /** Starts maintaining a queue. */

@@ -35,9 +35,13 @@ public record QueueSettings(
      * @param exchange the exchange, which need not exist
      * @param routingKey the routing key, or null to keep the message's own
      * @param untilRouted whether a dead letter that no queue accepts is retried instead of dropped
+     * @param policy the policy that supplies the exchange or the key, or null if none does
      */
     public record DeadLetterTarget(
-            String exchange, @Nullable String routingKey, boolean untilRouted) {}
+            String exchange,
+            @Nullable String routingKey,
+            boolean untilRouted,
+            @Nullable Policy policy) {}
 
     /**
      * Merges arguments and policies into settings.
@@ -46,7 +50,13 @@ public record QueueSettings(
      * @param policies the merged definition from {@link Policies}
      */
     static QueueSettings of(FieldTable arguments, Map<String, Object> policies) {
-        return new Sources(arguments, policies).settings();
+        return of(arguments, policies, null);
+    }
+
+    /** Like {@link #of(FieldTable, Map)}, with the user policy that is part of the definition. */
+    static QueueSettings of(
+            FieldTable arguments, Map<String, Object> policies, @Nullable Policy policy) {
+        return new Sources(arguments, policies, policy).settings();
     }
 
     /** Returns true if publishing to the queue may create a dead letter immediately. */
@@ -64,7 +74,8 @@ public record QueueSettings(
     }
 
     /** The two sources of settings. Each setting has its own rule of precedence. */
-    private record Sources(FieldTable arguments, Map<String, Object> policies) {
+    private record Sources(
+            FieldTable arguments, Map<String, Object> policies, @Nullable Policy policy) {
         QueueSettings settings() {
             boolean quorum = isQuorum(arguments);
             String overflow = quorum ? policyFirst("overflow") : argumentFirst("overflow");
@@ -101,10 +112,19 @@ public record QueueSettings(
         private @Nullable DeadLetterTarget deadLetters(boolean refuses) {
             String exchange = argumentFirst("dead-letter-exchange");
             boolean kept = refuses && "at-least-once".equals(argumentFirst("dead-letter-strategy"));
+            boolean ofPolicy =
+                    isFromPolicy("dead-letter-exchange") || isFromPolicy("dead-letter-routing-key");
             return exchange == null
                     ? null
                     : new DeadLetterTarget(
-                            exchange, argumentFirst("dead-letter-routing-key"), kept);
+                            exchange,
+                            argumentFirst("dead-letter-routing-key"),
+                            kept,
+                            ofPolicy ? policy : null);
+        }
+
+        private boolean isFromPolicy(String key) {
+            return !(argument(key) instanceof String) && policies.containsKey(key);
         }
 
         private int deliveryLimit() {

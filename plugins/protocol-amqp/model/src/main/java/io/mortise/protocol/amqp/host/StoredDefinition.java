@@ -27,7 +27,8 @@ import java.util.TreeMap;
  * an empty text, {@code policy/<tenant>/<name>} and {@code operator-policy/<tenant>/<name>} with
  * the policy, and {@code topic-permission/<tenant>/<user and exchange>} with the expressions.
  * Structured values are field tables in base64. The messages of recent-history exchanges are
- * transient definitions named {@code recent/<tenant>/<number>/<exchange>}.
+ * transient definitions named {@code recent/<tenant>/<number>/<exchange>}. The {@link CopyMarks}
+ * are named {@code copies/<tenant>/<topic>}.
  */
 final class StoredDefinition {
     private static final String EXCHANGE = "exchange/";
@@ -36,6 +37,8 @@ final class StoredDefinition {
     private static final String POLICY = "policy/";
     private static final String OPERATOR_POLICY = "operator-policy/";
     private static final String TOPIC_PERMISSION = "topic-permission/";
+    private static final String COPY_MARK = "copies/";
+    private static final String AUTHOR = "author";
     private static final String KEY_RESTRICTED = "key-restricted";
 
     private StoredDefinition() {}
@@ -50,6 +53,9 @@ final class StoredDefinition {
         /** Receives an encoded message of an exchange's history, or null if it was dropped. */
         default void recentMessage(
                 TenantId tenant, String exchange, long number, @Nullable String text) {}
+
+        /** Receives the mark of a topic, or null if it was removed. */
+        default void copyMark(TenantId tenant, String topic, @Nullable String mark) {}
 
         /** Receives a policy, which is null if it was deleted. */
         void policy(TenantId tenant, Policies.Kind kind, String name, @Nullable Policy it);
@@ -91,6 +97,10 @@ final class StoredDefinition {
         return prefix + tenant.name() + "/" + policy;
     }
 
+    static String nameOfCopyMark(TenantId tenant, String topic) {
+        return COPY_MARK + tenant.name() + "/" + topic;
+    }
+
     /** Encodes a policy. Equal policies have the same text. */
     static String text(Policy policy) {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -100,6 +110,9 @@ final class StoredDefinition {
         fields.put("definition", new TreeMap<>(policy.definition()));
         if (policy.keyRestricted()) {
             fields.put(KEY_RESTRICTED, true);
+        }
+        if (policy.author() != null) {
+            fields.put(AUTHOR, policy.author().text());
         }
         return write(fields);
     }
@@ -138,6 +151,8 @@ final class StoredDefinition {
             boolean operators = name.startsWith(OPERATOR_POLICY);
             Policies.Kind kind = operators ? Policies.Kind.OPERATOR_POLICY : Policies.Kind.POLICY;
             reader.policy(tenant, kind, rest, text == null ? null : policy(rest, read(text)));
+        } else if (name.startsWith(COPY_MARK)) {
+            reader.copyMark(tenant, rest, text);
         } else if (name.startsWith(TOPIC_PERMISSION)) {
             FieldTable whose = read(rest);
             String user = string(whose, "user");
@@ -161,7 +176,8 @@ final class StoredDefinition {
                 Policy.Target.of(string(fields, "apply-to")),
                 (Long) value(fields, "priority"),
                 definition,
-                fields.get(KEY_RESTRICTED) != null);
+                fields.get(KEY_RESTRICTED) != null,
+                fields.get(AUTHOR) == null ? null : RouteAuthor.of(string(fields, AUTHOR)));
     }
 
     private static Object plain(FieldValue value) {
@@ -199,11 +215,11 @@ final class StoredDefinition {
         return Objects.requireNonNull(value.value(), name);
     }
 
-    private static String string(FieldTable fields, String name) {
+    static String string(FieldTable fields, String name) {
         return (String) value(fields, name);
     }
 
-    private static boolean flag(FieldTable fields, String name) {
+    static boolean flag(FieldTable fields, String name) {
         return (Boolean) value(fields, name);
     }
 

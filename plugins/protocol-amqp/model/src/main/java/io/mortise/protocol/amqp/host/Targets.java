@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The append targets of a message with a given exchange and routing key.
@@ -126,6 +127,17 @@ public record Targets(
     /** Returns true if the message was routed to a queue, even a full one. */
     public boolean routed() {
         return !queues.isEmpty() || !refusing.isEmpty();
+    }
+
+    /**
+     * Returns the topic of an exchange to which the message is appended, or null if there is none.
+     */
+    @Nullable String topicOfExchange() {
+        return Stream.concat(addresses.stream(), delayed.stream())
+                .map(it -> Addresses.topicOfShared(it.toString()))
+                .filter(Addresses::isTopicOfExchanges)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the number of appends. */

@@ -75,6 +75,7 @@ public final class VirtualHost {
     private final QueueMaintenance keeper;
     private final RoutingTable table = new RoutingTable(this::knowsAllBindings);
     private final BoundFilters filters;
+    private final CopyMarks copyMarks;
     private final TransientTopology transients;
     private final DurableTopology durables;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
@@ -92,7 +93,8 @@ public final class VirtualHost {
             TenantId tenant,
             ProtocolContext context,
             Supplier<HostMetadata> metadata,
-            Traffic traffic) {
+            Traffic traffic,
+            CopyMarks copyMarks) {
         this.metadata = metadata;
         this.traffic = traffic;
         this.tenant = tenant;
@@ -100,8 +102,9 @@ public final class VirtualHost {
         this.warnings = new DeliveryWarnings(name);
         this.queues = context.queues();
         Topics topics = context.broker().topics();
-        this.filters = new BoundFilters(tenant, topics, table);
         Definitions definitions = context.definitions();
+        this.copyMarks = copyMarks;
+        this.filters = new BoundFilters(tenant, topics, table, copyMarks);
         this.transients = new TransientTopology(tenant, table, context);
         this.histories = new RecentMessages(tenant, context);
         this.durables =
@@ -304,8 +307,18 @@ public final class VirtualHost {
         return wanted.typed(metadata.get());
     }
 
-    /** Declares a queue. */
+    /** Declares a queue without the author of a dead letter route. */
     public CompletionStage<Declaration> declare(DeclaredQueue.Request wanted, Executor executor) {
+        return declare(wanted, null, executor);
+    }
+
+    /**
+     * Declares a queue.
+     *
+     * @param author the user against whom the dead letters of a new queue are checked, or null
+     */
+    public CompletionStage<Declaration> declare(
+            DeclaredQueue.Request wanted, @Nullable RouteAuthor author, Executor executor) {
         return serializer.take(
                 "queue/" + wanted.name(),
                 executor,
@@ -333,7 +346,7 @@ public final class VirtualHost {
                     List<AddressFilter> bound =
                             isStream ? List.of() : List.of(Addresses.filterOfQueue(wanted.name()));
                     QueueSettings settings = keeper.settings(wanted.name(), wanted.arguments());
-                    QueueSpec spec = wanted.spec(tenant, settings);
+                    QueueSpec spec = wanted.spec(tenant, settings, author);
                     return ready.thenCompose(_ -> create(spec, wanted.arguments(), bound, executor))
                             .thenCompose(it -> register(wanted, settings, it, executor));
                 });
@@ -613,6 +626,19 @@ public final class VirtualHost {
     public CompletionStage<Void> deadLettersDelivered(Collection<String> names, Executor executor) {
         return keeper.departed(
                 names.stream().map(declared::get).filter(Objects::nonNull).toList(), executor);
+    }
+
+    TenantId tenant() {
+        return tenant;
+    }
+
+    CopyMarks copyMarks() {
+        return copyMarks;
+    }
+
+    /** Returns the dead letter routing key that a policy would give to a new queue, or null. */
+    public @Nullable Object deadLetterKeyOfPolicy(DeclaredQueue.Request wanted) {
+        return keeper.policies(wanted.name(), wanted.arguments()).get("dead-letter-routing-key");
     }
 
     TransientTopology transients() {

@@ -24,14 +24,17 @@ import io.mortise.spi.security.Security;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The registry of virtual hosts. Each is a tenant of the broker, and {@code /} is the default
@@ -46,6 +49,8 @@ public final class VirtualHosts implements AutoCloseable {
     /** The prefix of the cluster resources that represent RabbitMQ's user tags. */
     public static final String TAG = "management.tag.";
 
+    private static final long MARK_SWEEP_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final ProtocolContext context;
     private final AccessControl access;
     private final Traffic traffic;
@@ -53,6 +58,8 @@ public final class VirtualHosts implements AutoCloseable {
     private final Set<TenantId> deleting = ConcurrentHashMap.newKeySet();
     private final DeclaredHosts declared;
     private final GlobalParameters parameters;
+    private final CopyMarks copyMarks;
+    private final Registration markSweeps;
     private final Registration changes;
     private final Registration transientChanges;
     private final Registration topics;
@@ -67,6 +74,7 @@ public final class VirtualHosts implements AutoCloseable {
         this.traffic = traffic;
         this.declared = new DeclaredHosts(context.definitions());
         this.parameters = new GlobalParameters(context.definitions(), context.broker().clusterId());
+        this.copyMarks = new CopyMarks(context.definitions(), context.broker()::featureLevel);
         this.changes = context.definitions().onChange(new Follower()::changed);
         TransientDefinitions transients = context.transientDefinitions();
         this.transientChanges =
@@ -80,6 +88,17 @@ public final class VirtualHosts implements AutoCloseable {
         this.topics = context.broker().topics().onChange(Runnable::run, new WithQueues());
         this.abandonedTopics =
                 new AbandonedTopics(hosts, context.broker().topics(), context.scheduler());
+        this.markSweeps = context.scheduler().repeat(this::sweepMarks, MARK_SWEEP_NANOS);
+    }
+
+    /** Only the node that forwards the dead letters knows which marks are about to be needed. */
+    private void sweepMarks() {
+        copyMarks.sweep(
+                key -> isDeleted(key) && context.queues().ledHere(key.tenant(), key.topic()));
+    }
+
+    private boolean isDeleted(CopyMarks.Key key) {
+        return context.broker().topics().find(key.tenant(), key.topic()) == null;
     }
 
     /** The virtual host of a tenant. */
@@ -90,7 +109,10 @@ public final class VirtualHosts implements AutoCloseable {
         }
         VirtualHost host =
                 hosts.computeIfAbsent(
-                        tenant, it -> new VirtualHost(it, context, () -> declared.of(it), traffic));
+                        tenant,
+                        it ->
+                                new VirtualHost(
+                                        it, context, () -> declared.of(it), traffic, copyMarks));
         if (started) {
             host.start();
         }
@@ -140,7 +162,49 @@ public final class VirtualHosts implements AutoCloseable {
 
     /** Returns a new test for the topics that a user is denied to read through queues. */
     public TopicDenials denials(Principal user, String host) {
-        return new TopicDenials(context.broker().security(), context.broker().topics(), user, host);
+        return new TopicDenials(context.broker().security(), user, host);
+    }
+
+    /**
+     * Returns the rights of a user who creates a dead letter route.
+     *
+     * @param needsGrants false for an administrator, to whom only denials apply
+     */
+    public DeadLetterRights deadLetterRights(Principal user, String host, boolean needsGrants) {
+        return DeadLetterRights.ofCreator(context, user, host, needsGrants);
+    }
+
+    /**
+     * Names the restrictions of a tenant's dead letter routes, which an export does not contain.
+     * Does not create its virtual host.
+     */
+    public List<String> deadLetterRestrictions(TenantId tenant) {
+        VirtualHost host = hosts.get(tenant);
+        if (host == null) {
+            return List.of();
+        }
+        List<Policy> policies = host.policies().list(Policies.Kind.POLICY);
+        List<String> kinds = new ArrayList<>();
+        if (policies.stream().anyMatch(Policy::keyRestricted)) {
+            kinds.add(
+                    "the restriction of AMQP policies whose dead letter routing key does not apply"
+                            + " to amq.topic");
+        }
+        Stream<@Nullable RouteAuthor> authors =
+                Stream.concat(
+                        policies.stream().map(Policy::author),
+                        host.queues().stream().map(DeclaredQueue::author));
+        if (authors.filter(Objects::nonNull)
+                .distinct()
+                .anyMatch(
+                        it ->
+                                DeadLetterRights.ofAuthor(context, tenant, it)
+                                        .hasDenial(_ -> true))) {
+            kinds.add(
+                    "the authors of AMQP's dead letter routes, whose denials restrict these"
+                            + " routes");
+        }
+        return kinds;
     }
 
     /** Returns a new test for the taps that a user may create in its virtual host. */
@@ -257,13 +321,15 @@ public final class VirtualHosts implements AutoCloseable {
 
     /**
      * Removes the state that outlasts a virtual host's queues and exchanges: the bindings between
-     * predeclared exchanges, and the topic permissions. Blocks until the removal is committed.
+     * predeclared exchanges, the topic permissions, and the marks of deleted topics. Blocks until
+     * the removal is committed.
      */
     public void removeRemainingState(TenantId tenant) {
         VirtualHost host = of(tenant);
         for (Binding binding : host.table().bindings()) {
             host.unbind(binding, Runnable::run).toCompletableFuture().join();
         }
+        copyMarks.remove(key -> key.tenant().equals(tenant) && isDeleted(key));
         TopicPermissions permissions = host.topicPermissions();
         for (TopicPermission it : permissions.all()) {
             permissions.remove(it.user(), it.exchange()).toCompletableFuture().join();
@@ -291,6 +357,7 @@ public final class VirtualHosts implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
+        markSweeps.close();
         abandonedTopics.close();
         topics.close();
         transientChanges.close();
@@ -349,6 +416,11 @@ public final class VirtualHosts implements AutoCloseable {
         @Override
         public void binding(TenantId tenant, Binding binding, boolean present) {
             of(tenant).defined(binding, present);
+        }
+
+        @Override
+        public void copyMark(TenantId tenant, String topic, @Nullable String mark) {
+            copyMarks.defined(new CopyMarks.Key(tenant, topic), mark);
         }
 
         @Override

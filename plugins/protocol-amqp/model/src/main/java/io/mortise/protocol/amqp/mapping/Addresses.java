@@ -187,6 +187,15 @@ public final class Addresses {
         return origin.exchange().equals(Exchange.AMQ_TOPIC) ? null : origin;
     }
 
+    /**
+     * Returns true for the topics that begin with {@code amq.} and belong to no queue or stream.
+     */
+    public static boolean isTopicOfExchanges(String topic) {
+        return topic.startsWith("amq.")
+                && !topic.equals(DEFAULT_TOPIC)
+                && !topic.startsWith(STREAM_PREFIX);
+    }
+
     /** Returns the name of the durable exchange that a topic is named after, or null. */
     public static @Nullable String exchangeOfTopic(String topic) {
         return topic.startsWith(EXCHANGE_PREFIX) ? origin(topic).exchange() : null;

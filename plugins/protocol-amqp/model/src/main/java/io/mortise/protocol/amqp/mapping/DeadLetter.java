@@ -6,6 +6,8 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.mapping.Deaths.Death;
+import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.record.HeaderNames;
@@ -72,6 +74,13 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
                         properties.headers(),
                         stored.reserved(HeaderNames.AMQP_KEYS.charAt(2)));
         return of(properties, message.exchange(), keys, queue, reason, routingKey, nowMillis);
+    }
+
+    /** Returns the addresses in {@code amq.topic} from which the message has entered a queue. */
+    public List<String> origins() {
+        return Deaths.keysIn(properties.headers(), Exchange.AMQ_TOPIC).stream()
+                .map(key -> Addresses.shared(Words.of(key)))
+                .toList();
     }
 
     /** Returns the queues in which a borrowed message has died, or none if it is no dead letter. */

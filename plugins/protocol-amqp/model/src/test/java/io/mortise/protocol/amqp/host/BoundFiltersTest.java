@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.testing.FakeClock;
+import io.mortise.spi.testing.MemoryDefinitions;
 import io.mortise.spi.testing.MemoryQueue;
 import io.mortise.spi.testing.MemoryTopics;
 
@@ -25,14 +26,16 @@ class BoundFiltersTest {
 
     private final MemoryTopics topics = new MemoryTopics();
     private final RoutingTable table = new RoutingTable();
-    private final BoundFilters filters = new BoundFilters(TENANT, topics, table);
+    private final BoundFilters filters =
+            new BoundFilters(
+                    TENANT, topics, table, new CopyMarks(new MemoryDefinitions(), () -> 17));
     private final DeclaredQueue queue = queue(Map.of());
 
     private static DeclaredQueue queue(Map<String, Object> arguments) {
         DeclaredQueue.Request wanted =
                 new DeclaredQueue.Request("q", true, false, null, FieldTable.of(arguments));
         QueueSettings settings = QueueSettings.of(wanted.arguments(), Map.of());
-        MemoryQueue memory = new MemoryQueue(wanted.spec(TENANT, settings));
+        MemoryQueue memory = new MemoryQueue(wanted.spec(TENANT, settings, null));
         return DeclaredQueue.of(wanted, memory, settings, new FakeClock());
     }
 

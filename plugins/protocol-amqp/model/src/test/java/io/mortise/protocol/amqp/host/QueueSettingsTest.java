@@ -56,10 +56,10 @@ class QueueSettingsTest {
         Map<String, Object> policies =
                 Map.of("dead-letter-exchange", "b", "dead-letter-routing-key", "k");
         QueueSettings settings = settings(Map.of("x-dead-letter-exchange", "a"), policies);
-        assertThat(settings.deadLetters()).isEqualTo(new DeadLetterTarget("a", "k", false));
+        assertThat(settings.deadLetters()).isEqualTo(new DeadLetterTarget("a", "k", false, null));
         assertThat(settings.options().keepsDead()).isTrue();
         assertThat(settings(Map.of(), policies).deadLetters())
-                .isEqualTo(new DeadLetterTarget("b", "k", false));
+                .isEqualTo(new DeadLetterTarget("b", "k", false, null));
     }
 
     @Test

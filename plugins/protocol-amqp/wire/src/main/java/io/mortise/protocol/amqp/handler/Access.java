@@ -3,8 +3,11 @@
 package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.host.DeadLetterRights;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.RouteAuthor;
 import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -111,18 +114,35 @@ public final class Access {
     }
 
     /**
-     * Checks that a new queue's dead letters neither reveal a topic that the user is denied, nor
-     * reach one that it may not write.
+     * Checks the dead letter route in the arguments of a new queue.
+     *
+     * @return the author to store with the queue, or null
      */
-    void deadLetterTo(AmqpConnection client, String exchange, @Nullable Object routingKey) {
-        TopicDenials denials = denials(client);
-        refuseIf(denials.refusalOfDeadLetters(exchange));
-        refuseIf(denials.missingDeadLetterRight(exchange, routingKey));
+    @Nullable RouteAuthor deadLetterRoute(
+            AmqpConnection client, VirtualHost host, DeclaredQueue.Request wanted) {
+        FieldValue exchange = wanted.arguments().get("x-dead-letter-exchange");
+        FieldValue key = wanted.arguments().get("x-dead-letter-routing-key");
+        if (exchange == null && key == null) {
+            return null;
+        }
+        DeadLetterRights rights = deadLetterRights(client);
+        if (exchange != null) {
+            readQueue(client, wanted.name());
+            writeExchange(client, String.valueOf(exchange.value()));
+            refuseIf(rights.refusalOfQueue(host, wanted));
+        }
+        return rights.author();
     }
 
-    /** Like {@link #deadLetterTo}, for the messages that a new binding adds to a queue. */
+    /** Like {@link #deadLetterRoute}, for the messages that a new binding adds to a queue. */
     void feed(AmqpConnection client, Binding binding, DeclaredQueue queue) {
-        refuseIf(denials(client).refusalOfBinding(binding, queue));
+        if (queue.settings().deadLetters() != null) {
+            refuseIf(deadLetterRights(client).refusalOfBinding(binding, queue));
+        }
+    }
+
+    private DeadLetterRights deadLetterRights(AmqpConnection client) {
+        return hosts.deadLetterRights(client.principal(), client.host(), /* needsGrants= */ true);
     }
 
     /**

@@ -3,7 +3,6 @@
 package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
-import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.StreamArguments;
@@ -57,15 +56,7 @@ public final class Topology {
         }
         client.loop().usage().checkQueues(host.name(), () -> host.queues().size(), wanted.name());
         Declarations.checkArguments(wanted, host.name());
-        FieldValue exchange = wanted.arguments().get("x-dead-letter-exchange");
-        if (exchange != null) {
-            access.readQueue(client, wanted.name());
-            access.writeExchange(client, String.valueOf(exchange.value()));
-            FieldValue key = wanted.arguments().get("x-dead-letter-routing-key");
-            access.deadLetterTo(
-                    client, String.valueOf(exchange.value()), key == null ? null : key.value());
-        }
-        return host.declare(wanted, loop(client))
+        return host.declare(wanted, access.deadLetterRoute(client, host, wanted), loop(client))
                 .thenApply(
                         made -> {
                             if (!made.created()) {

@@ -1,0 +1,296 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.host;
+
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.Words;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * Decides which dead letters one user may send to {@code amq.topic} (ADR 109). There, a dead letter
+ * can enter another topic than the one that it came from, and its readers are checked only against
+ * the new address. The broker publishes dead letters in its own name.
+ *
+ * <p>A route is checked when it is created, so that an obvious mistake is refused at once. It then
+ * stores its {@link RouteAuthor}, against whom each letter is checked by its origin and its target.
+ * If the author cannot be stored, any denial refuses the route.
+ *
+ * <p>Methods return the reason for a refusal, or null. Not thread-safe.
+ */
+public final class DeadLetterRights {
+    /** The feature level from which authors and {@link CopyMarks} are stored. */
+    static final int FEATURE_LEVEL = 17;
+
+    private final ProtocolContext context;
+    private final Security security;
+    private final Principal user;
+    private final String host;
+    private final boolean needsGrants;
+    private final @Nullable RouteAuthor author;
+    private final Map<Operation, Predicate<String>> denials = new EnumMap<>(Operation.class);
+    private long denialsVersion = -1;
+
+    private DeadLetterRights(
+            ProtocolContext context,
+            Principal user,
+            String host,
+            boolean needsGrants,
+            @Nullable RouteAuthor author) {
+        this.context = context;
+        this.security = context.broker().security();
+        this.user = user;
+        this.host = host;
+        this.needsGrants = needsGrants;
+        this.author = author;
+    }
+
+    /**
+     * Returns the rights of a user who creates a route.
+     *
+     * <p>The groups of a user who is not stored expire after its last connection. A denial of such
+     * a group could then not be applied, so this user is not stored as an author. A grant would be
+     * lost in the same way, so grants are checked for each letter only if the user is stored.
+     *
+     * @param needsGrants false for an administrator, who can give itself any permission
+     */
+    static DeadLetterRights ofCreator(
+            ProtocolContext context, Principal user, String host, boolean needsGrants) {
+        var withoutAuthor = new DeadLetterRights(context, user, host, needsGrants, null);
+        if (user.isBroker() || context.broker().featureLevel() < FEATURE_LEVEL) {
+            return withoutAuthor;
+        }
+        boolean stored = !user.anonymous() && isStored(context, user);
+        if (!stored && withoutAuthor.hasDenial(AccessRule::isForGroup)) {
+            return withoutAuthor;
+        }
+        var author = new RouteAuthor(user.name(), user.anonymous(), host, needsGrants && stored);
+        return new DeadLetterRights(context, user, host, needsGrants, author);
+    }
+
+    private static boolean isStored(ProtocolContext context, Principal user) {
+        var users = context.accessControl().users();
+        return users.find(user.tenant(), user.name()) != null
+                || users.find(TenantId.DEFAULT, user.name()) != null;
+    }
+
+    /** Returns the rights of the author of an existing route. */
+    static DeadLetterRights ofAuthor(ProtocolContext context, TenantId tenant, RouteAuthor author) {
+        return new DeadLetterRights(
+                context, author.in(tenant), author.host(), author.needsGrants(), author);
+    }
+
+    /** Returns the author to store with a new route, or null if none can be stored. */
+    public @Nullable RouteAuthor author() {
+        return author;
+    }
+
+    /**
+     * Checks the route in the arguments of a new queue.
+     *
+     * @param virtualHost null if it is not in use, and so has no policies
+     */
+    public @Nullable String refusalOfQueue(
+            @Nullable VirtualHost virtualHost, DeclaredQueue.Request queue) {
+        FieldValue exchange = queue.arguments().get("x-dead-letter-exchange");
+        FieldValue key = queue.arguments().get("x-dead-letter-routing-key");
+        String refusal =
+                refusalOfRoute(
+                        exchange == null ? null : exchange.value(),
+                        key == null ? null : key.value());
+        // A policy can be deleted, so its key counts only if each letter is checked for its grants.
+        if (refusal != null
+                && key == null
+                && author != null
+                && author.needsGrants()
+                && virtualHost != null
+                && virtualHost.deadLetterKeyOfPolicy(queue) instanceof String keyOfPolicy) {
+            return refusalOfRoute(Exchange.AMQ_TOPIC, keyOfPolicy);
+        }
+        return refusal;
+    }
+
+    /**
+     * Checks a new route.
+     *
+     * @param exchange the dead letter exchange, or null if it is not set
+     * @param routingKey the dead letter routing key. If it is null, each message keeps its key,
+     *     which can name any topic
+     */
+    public @Nullable String refusalOfRoute(@Nullable Object exchange, @Nullable Object routingKey) {
+        if (!Exchange.AMQ_TOPIC.equals(exchange)) {
+            return null;
+        } else if (author == null && isDeniedAny(Operation.READ, _ -> true)) {
+            return refusalOfAnyOrigin();
+        } else if (routingKey instanceof String key) {
+            return refusalOfKeys(List.of(key), true);
+        } else if (author == null && isDeniedAny(Operation.WRITE, _ -> true)) {
+            return "user '%s' is denied to write a topic, which dead letters to exchange '%s' could reach"
+                    .formatted(user.name(), exchange);
+        }
+        return needsGrants ? missingRightToAllTopics() : null;
+    }
+
+    /**
+     * Checks a new binding that adds messages to a queue. A binding has no author, so the user must
+     * be the author of the queue's route, or be denied nothing that the key selects. A key without
+     * wildcards selects one address, which {@link TopicDenials#cover} tests.
+     */
+    public @Nullable String refusalOfBinding(Binding binding, DeclaredQueue queue) {
+        DeadLetterTarget target = queue.settings().deadLetters();
+        List<String> words = Words.of(binding.routingKey());
+        if (target == null
+                || !target.exchange().equals(Exchange.AMQ_TOPIC)
+                || !binding.source().equals(Exchange.AMQ_TOPIC)
+                || !(words.contains("*") || words.contains("#"))
+                || (author != null && author.equals(queue.author()))) {
+            return null;
+        }
+        return isDeniedAny(Operation.READ, rule -> mayApplyBelow(words.getFirst(), rule))
+                ? refusalOfAnyOrigin()
+                : null;
+    }
+
+    /** Checks the addresses in {@code amq.topic} from which a letter that enters a topic came. */
+    @Nullable String refusalOfOrigins(Collection<String> origins) {
+        for (String origin : origins) {
+            if (isDenied(Operation.READ, origin)) {
+                return "user '%s' is denied to read %s".formatted(user.name(), origin);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Checks the keys by which {@code amq.topic} routes a letter. A denial applies to all of them.
+     *
+     * @param entersTopic whether the letter is stored in the topic that the first key names
+     */
+    @Nullable String refusalOfKeys(List<String> keys, boolean entersTopic) {
+        List<String> addresses = keys.stream().map(it -> Addresses.shared(Words.of(it))).toList();
+        for (String address : addresses) {
+            if (isDenied(Operation.WRITE, address)) {
+                return "user '%s' is denied to write %s, the topic of the dead letters"
+                        .formatted(user.name(), address);
+            }
+        }
+        return entersTopic ? missingRightTo(addresses.getFirst()) : null;
+    }
+
+    /** Returns true if a denial can refuse one of the user's dead letters. */
+    boolean hasDenial(Predicate<AccessRule> counted) {
+        return isDeniedAny(Operation.READ, counted)
+                || isDeniedAny(Operation.WRITE, counted)
+                || isDeniedAny(Operation.CREATE, counted);
+    }
+
+    private String refusalOfAnyOrigin() {
+        return "user '%s' is denied to read a topic, whose messages could be dead-lettered to exchange '%s' under another key"
+                .formatted(user.name(), Exchange.AMQ_TOPIC);
+    }
+
+    private @Nullable String missingRightTo(String address) {
+        if (!isGranted(Operation.WRITE, address)) {
+            return "user '%s' may not write to %s, the topic of the dead letters"
+                    .formatted(user.name(), address);
+        }
+        String topic = Addresses.topicOfShared(address);
+        return context.broker().topics().find(user.tenant(), topic) != null
+                        || (isGranted(Operation.CREATE, topic)
+                                && !isDenied(Operation.CREATE, topic))
+                ? null
+                : "user '%s' may not create topic '%s' for the dead letters"
+                        .formatted(user.name(), topic);
+    }
+
+    private @Nullable String missingRightToAllTopics() {
+        boolean writes = isGrantedOnAllTopics(Operation.WRITE);
+        boolean creates =
+                isGrantedOnAllTopics(Operation.CREATE)
+                        && (author != null || !isDeniedAny(Operation.CREATE, _ -> true));
+        return writes && creates
+                ? null
+                : "user '%s' may not %s all topics, so dead letters to exchange '%s' need a dead letter routing key"
+                        .formatted(user.name(), writes ? "create" : "write to", Exchange.AMQ_TOPIC);
+    }
+
+    /** Ignores topic permissions. The second test compiles the rules, and is rarely needed. */
+    private boolean isGranted(Operation operation, String name) {
+        return !needsGrants
+                || security.allowed(user, host, operation, ResourceType.TOPIC, name)
+                || security.granted(user, host, operation, ResourceType.TOPIC, name, _ -> true);
+    }
+
+    private boolean isGrantedOnAllTopics(Operation operation) {
+        return security.granted(
+                user, host, operation, ResourceType.TOPIC, "#", TopicDenials::coversAllTopics);
+    }
+
+    private boolean isDenied(Operation operation, String name) {
+        long version = security.version();
+        if (version != denialsVersion) {
+            denialsVersion = version;
+            denials.clear();
+        }
+        return denials.computeIfAbsent(operation, this::compileDenials).test(name);
+    }
+
+    private Predicate<String> compileDenials(Operation operation) {
+        return Objects.requireNonNullElse(
+                TopicDenials.compile(security, user, host, operation, _ -> true), _ -> false);
+    }
+
+    private boolean isDeniedAny(Operation operation, Predicate<AccessRule> counted) {
+        return TopicDenials.compile(
+                        security,
+                        user,
+                        host,
+                        operation,
+                        counted.and(DeadLetterRights::mayReachAQueue))
+                != null;
+    }
+
+    /** Returns false for a denial of addresses with a {@code $}, which no binding key selects. */
+    private static boolean mayReachAQueue(AccessRule rule) {
+        String pattern = rule.pattern();
+        return rule.patternType() == PatternType.REGEX
+                ? !pattern.isEmpty() && (!pattern.startsWith("^\\$") || pattern.contains("|"))
+                : !pattern.startsWith("$");
+    }
+
+    /** Returns false if a denial cannot apply to the keys that begin with a word. */
+    private static boolean mayApplyBelow(String word, AccessRule rule) {
+        String topic = Addresses.topicOfShared(Addresses.shared(List.of(word)));
+        // These topics hold the addresses or the copies of others. A wildcard also maps to "mqtt".
+        if (topic.equals("mqtt") || topic.startsWith("amq.") || topic.startsWith("rocketmq.")) {
+            return true;
+        }
+        String level = rule.pattern().split("/", 2)[0];
+        return rule.refersToUserName()
+                || switch (rule.patternType()) {
+                    case LITERAL -> level.equals(topic) || level.equals("*");
+                    case PREFIX -> topic.startsWith(level);
+                    case FILTER -> level.equals(topic) || level.equals("+") || level.equals("#");
+                    case REGEX -> true;
+                };
+    }
+}

@@ -47,6 +47,9 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
     public ActivePlugin start(PluginScope scope, AuthenticatorProvider provider) throws Exception {
         Authenticator authenticator =
                 provider.open(new HostedAuthenticatorContext(scope, environment, users, anonymous));
+        if (mayNameUsersOfTenants(scope)) {
+            security.externalTenants().addAll();
+        }
         Registration link = security.register(scope.descriptor().id(), authenticator);
         return new ActivePlugin() {
             @Override
@@ -59,6 +62,18 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
                 link.close();
                 authenticator.close();
             }
+        };
+    }
+
+    /**
+     * Returns false for a plugin that is known to accept only stored users and users of the default
+     * tenant.
+     */
+    private static boolean mayNameUsersOfTenants(PluginScope scope) {
+        return switch (scope.descriptor().id()) {
+            case "auth-builtin" -> false;
+            case "auth-jwt" -> scope.config().optional("tenantClaim") != null;
+            default -> true;
         };
     }
 

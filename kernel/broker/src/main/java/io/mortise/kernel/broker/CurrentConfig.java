@@ -11,6 +11,8 @@ import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Consumer;
+
 /**
  * Supplies the settings of plugins and their listeners from mortise.yaml. During broker startup,
  * these are the settings that were read first. A plugin that starts later gets the file's current
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class CurrentConfig {
     private final BrokerOptions options;
     private volatile boolean started;
+    private volatile Consumer<BrokerConfig> observer = _ -> {};
 
     CurrentConfig(BrokerOptions options) {
         this.options = options;
@@ -36,7 +39,17 @@ final class CurrentConfig {
      *     and the remedy
      */
     BrokerConfig read() {
-        return started ? readFile() : options.config();
+        BrokerConfig config = started ? readFile() : options.config();
+        observer.accept(config);
+        return config;
+    }
+
+    /**
+     * Passes the initial configuration, and each one that {@link #read} returns, to an observer.
+     */
+    void observe(Consumer<BrokerConfig> observer) {
+        this.observer = observer;
+        observer.accept(options.config());
     }
 
     /** The keys of an object store can be replaced on passive nodes too. */

@@ -6,6 +6,7 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.AppendOrder;
@@ -24,6 +25,7 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.ExternalTenants;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.EngineCatalog;
@@ -183,7 +185,20 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
 
     @Override
     public BrokerSecurity openSecurity() {
-        return NodeParts.security(options, core, closings);
+        BrokerSecurity security = NodeParts.security(options, core, closings);
+        ExternalTenants tenants = security.externalTenants();
+        node.config().observe(config -> addTenantsOfCertificates(config, tenants));
+        tenants.markComplete();
+        return security;
+    }
+
+    private static void addTenantsOfCertificates(BrokerConfig config, ExternalTenants tenants) {
+        for (ListenerConfig listener : config.listeners().values()) {
+            ListenerConfig.Tls tls = listener.tls();
+            if (tls != null && tls.login() != null) {
+                tenants.add(tls.login().tenant());
+            }
+        }
     }
 
     @Override

@@ -42,15 +42,8 @@ class AccessModelTest {
      */
     private static final Set<Clause> KNOWN_DIFFERENCES =
             Set.of(
-                    Clause.TOPIC_WITHOUT_COPIES_STAYS_OPEN,
-                    Clause.DEAD_LETTER_ROUTE_DESPITE_UNRELATED_DENIAL,
-                    Clause.DEAD_LETTER_KEY_FROM_POLICY,
-                    Clause.TOKEN_USER_WITHOUT_NAMESAKE,
-                    Clause.DEAD_LETTER_AFTER_LATER_DENIAL,
-                    Clause.DEAD_LETTER_OF_DENIED_TAP,
                     Clause.EXCLUSIVE_QUEUE_DROPS_DENIED,
                     Clause.WILDCARD_LEAVES_RETENTION,
-                    Clause.DENIED_SOURCE_READ_THROUGH_TOPIC,
                     Clause.DENIED_EXCHANGE_WRITTEN_THROUGH_TOPIC);
 
     private static final long FIRST_SEED = 1;

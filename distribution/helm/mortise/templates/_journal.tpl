@@ -37,7 +37,7 @@ With these as `.Values` and the number as `.group`, the members' templates rende
 {{- end -}}
 
 {{- /*
-cluster.meta of a journal node. A group obeys only the members that it lists, so this names all five that a release can have.
+cluster.meta of a journal node. It names all five members that a release can have, so that a change of their number restarts no group.
 A new member can then become the active node at once, and a change of replicaCount restarts no group.
 */ -}}
 {{- define "mortise.journalMeta" -}}

@@ -45,6 +45,7 @@ export interface JournalGroup {
   leader: number | null;
   bytes: number | null;
   writtenBytes: number | null;
+  commitMillis?: number | null;
   reason: string | null;
   members: { id: number; inSync: boolean | null }[];
 }

@@ -43,8 +43,8 @@ function total(rates: Figures, names: string[]): string {
   return known.length === 0 ? "–" : `${bytes(Math.round(known.reduce((sum, it) => sum + it)))}/s`;
 }
 
-export function groupTone({ state }: JournalGroup): Tone {
-  if (state === "ready") return "good";
+export function groupTone({ state, reason }: JournalGroup): Tone {
+  if (state === "ready") return reason ? "warning" : "good";
   return state === "full" || state === "unavailable" ? "bad" : "warning";
 }
 

@@ -77,6 +77,7 @@ export function ObjectStore() {
                   ["Stored", bytes(remote.remoteBytes)],
                   ["Waiting for upload", bytes(remote.uploadLagBytes)],
                   !!remote.packedBytes && ["In packs", bytes(remote.packedBytes)],
+                  !!remote.sparedBytes && ["Kept in journal groups after a start", bytes(remote.sparedBytes)],
                   ["Last backup", <Ago millis={remote.lastBackupTimestamp} />],
                 ]}
               />

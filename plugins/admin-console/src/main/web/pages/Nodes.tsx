@@ -77,6 +77,7 @@ function JournalGroups({ groups }: { groups: JournalGroup[] }) {
           ["Leader", (it) => it.leader ?? "–", "number minor"],
           ["In sync", inSync, "number"],
           ["Packs", (it) => (it.bytes === null ? "–" : bytes(it.bytes)), "number"],
+          ["Commit", (it) => (typeof it.commitMillis === "number" ? `${count(it.commitMillis)} ms` : "–"), "number"],
           ["Reason", (it) => (it.reason ? <Text value={it.reason} most={2000} /> : "–"), "name"],
         ]}
       />

@@ -47,6 +47,13 @@ final class BackupCommands {
                                 + " store.")
         private boolean localOnly;
 
+        @Option(
+                names = "--skip-unavailable",
+                description =
+                        "Omits and names the records of journal groups that cannot be read, instead"
+                                + " of failing.")
+        private boolean skipUnavailable;
+
         @Override
         void run(ControlClient broker) {
             Path file = broker.isRemote() ? place : place.toAbsolutePath().normalize();
@@ -61,6 +68,9 @@ final class BackupCommands {
             if (localOnly) {
                 body.put("localOnly", true);
             }
+            if (skipUnavailable) {
+                body.put("skipUnavailable", true);
+            }
             JsonNode made = broker.send("POST", "/backups", body);
             out().println(
                             "backup %s: %s logs, %s batches, %s bytes"
@@ -69,6 +79,7 @@ final class BackupCommands {
                                             text(made, "logs"),
                                             text(made, "batches"),
                                             text(made, "bytes")));
+            made.path("gaps").forEach(it -> out().println("not in the backup: " + it.asText()));
             made.path("leftOut")
                     .forEach(
                             topic ->

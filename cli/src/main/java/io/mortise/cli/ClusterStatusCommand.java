@@ -109,7 +109,15 @@ final class ClusterStatusCommand extends BrokerCommand {
         if (groups.isEmpty()) {
             return;
         }
-        var table = new Table("JOURNAL GROUP", "STATE", "LEADER", "NODES", "IN SYNC", "BYTES");
+        var table =
+                new Table(
+                        "JOURNAL GROUP",
+                        "STATE",
+                        "LEADER",
+                        "NODES",
+                        "IN SYNC",
+                        "BYTES",
+                        "COMMIT MS");
         for (JsonNode group : groups) {
             JsonNode members = group.path("members");
             table.row(
@@ -124,7 +132,8 @@ final class ClusterStatusCommand extends BrokerCommand {
                                     .filter(it -> it.path("inSync").asBoolean())
                                     .count()
                             : "",
-                    text(group, "bytes"));
+                    text(group, "bytes"),
+                    text(group, "commitMillis"));
         }
         out().println();
         table.print(out());

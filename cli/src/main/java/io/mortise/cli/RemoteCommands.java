@@ -47,6 +47,17 @@ final class RemoteCommands {
                                 "in packs      "
                                         + StorageCommands.List.size(status.path("packedBytes")));
             }
+            JsonNode sparedEnd = status.path("sparedEndTimestamp");
+            if (status.path("sparedBytes").asLong() > 0) {
+                out().println(
+                                "spared        "
+                                        + StorageCommands.List.size(status.path("sparedBytes"))
+                                        + " in journal groups, from before a start of all members"
+                                        + (sparedEnd.isNumber()
+                                                ? ", until "
+                                                        + Instant.ofEpochMilli(sparedEnd.asLong())
+                                                : ""));
+            }
             out().println(
                             "last backup   "
                                     + (backup.isNumber()

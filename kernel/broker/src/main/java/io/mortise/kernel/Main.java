@@ -8,6 +8,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.metadata.BackupGaps;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
@@ -194,7 +195,11 @@ public final class Main {
 
     private static int verify(Path backup) throws IOException {
         BackupSummary found = EmbeddedBroker.verify(backup);
-        System.out.println(backup + " is complete and intact: " + said(found));
+        System.out.println(
+                backup
+                        + (hasGaps(found) ? " is intact: " : " is complete and intact: ")
+                        + said(found));
+        printGaps(found);
         return 0;
     }
 
@@ -203,7 +208,8 @@ public final class Main {
         System.out.println(
                 "The backup is complete up to "
                         + Instant.ofEpochMilli(found.about().createdMillis())
-                        + ".");
+                        + (hasGaps(found) ? ", except for these records:" : "."));
+        printGaps(found);
         found.image().topics().values().stream()
                 .filter(it -> !it.internal() && it.roots().size() < it.partitions().size())
                 .map(
@@ -213,6 +219,16 @@ public final class Main {
                 .sorted()
                 .forEach(System.out::println);
         return 0;
+    }
+
+    private static boolean hasGaps(BackupSummary found) {
+        return BackupGaps.of(found.image()).records() > 0;
+    }
+
+    private static void printGaps(BackupSummary found) {
+        BackupGaps.of(found.image())
+                .ranges()
+                .forEach(it -> System.out.println("not in the backup: " + it));
     }
 
     private static String said(BackupSummary found) {
@@ -230,6 +246,7 @@ public final class Main {
             throws IOException, InterruptedException, ConfigException {
         BackupSummary found = builder(directories).restore(backup);
         System.out.println(data(directories) + " is restored: " + said(found));
+        printGaps(found);
         if (found.image().topics().values().stream().anyMatch(TopicEntry::hasRemoteRecords)) {
             System.out.println(
                     "Further records are in the object store. Start the broker with that store, and"

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.ForwardingFileLayer;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The three nodes of a journal group in this JVM. */
 public final class EmbeddedGroup implements AutoCloseable {
@@ -27,6 +30,9 @@ public final class EmbeddedGroup implements AutoCloseable {
     private final EmbeddedCluster members;
     private final int number;
 
+    /** The free space that each node sees. */
+    final AtomicLong usableBytes = new AtomicLong(1L << 40);
+
     /** Prepares a group, with further sections of mortise.yaml. */
     public EmbeddedGroup(Path folder, EmbeddedCluster members, int number, String sections)
             throws IOException {
@@ -35,8 +41,18 @@ public final class EmbeddedGroup implements AutoCloseable {
         this.nodes =
                 new EmbeddedCluster(
                                 Files.createTempDirectory(folder, "group"),
-                                "roles: [journal]\n" + sections)
+                                "roles: [journal]\n" + sections,
+                                (_, builder) -> builder.aroundLogs((_, files) -> disk(files)))
                         .with("group: %d, meta: [%s]".formatted(number, members.peers(0)));
+    }
+
+    private FileLayer disk(FileLayer files) {
+        return new ForwardingFileLayer(files) {
+            @Override
+            public long usableBytes() {
+                return usableBytes.get();
+            }
+        };
     }
 
     /** Starts the nodes, and waits until the group has a state on the active node. */

@@ -73,6 +73,19 @@ abstract class JournalFixture {
         node = cluster.startNode();
     }
 
+    /** Returns the active node. It stops last, because a successor would upload the records. */
+    int stopMembers() throws Exception {
+        cluster.stopNodes();
+        int active = cluster.members.awaitActive();
+        for (int id : EmbeddedCluster.NODES) {
+            if (id != active) {
+                cluster.members.stop(id);
+            }
+        }
+        cluster.members.stop(active);
+        return active;
+    }
+
     /** Waits until the leader of a group has an alarm. */
     static void awaitOwnAlarm(EmbeddedGroup group, String text) {
         Await.until(

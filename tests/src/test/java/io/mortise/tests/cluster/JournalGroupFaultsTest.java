@@ -339,17 +339,4 @@ class JournalGroupFaultsTest extends JournalFixture {
                 .as("ledgers")
                 .containsPattern("topics +[1-9]");
     }
-
-    /** Returns the active node. It stops last, because a successor would upload the records. */
-    private int stopMembers() throws Exception {
-        cluster.stopNodes();
-        int active = cluster.members.awaitActive();
-        for (int id : EmbeddedCluster.NODES) {
-            if (id != active) {
-                cluster.members.stop(id);
-            }
-        }
-        cluster.members.stop(active);
-        return active;
-    }
 }

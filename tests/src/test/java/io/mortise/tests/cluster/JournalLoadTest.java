@@ -3,6 +3,7 @@
 
 package io.mortise.tests.cluster;
 
+import org.junit.jupiter.api.RepeatedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.cluster.PacedProducer.Acknowledgement;
@@ -228,8 +229,8 @@ class JournalLoadTest {
         }
     }
 
-    @Test
-    void limitedSendingAndKills() throws Exception {
+    @RepeatedTest(PAIRS)
+    void limitedSendingAndAKill() throws Exception {
         int nodes = 5 + 2 * ClusterProcesses.GROUP_SIZE;
 
         try (var network = new ClusterNetwork(folder, nodes);
@@ -263,29 +264,21 @@ class JournalLoadTest {
             try (var producer =
                     new PacedProducer(
                             cluster.kafkaBootstrap(), Map.of(), "journal", BATCH_BYTES, 50)) {
-                for (int kill = 0; kill < PAIRS; kill++) {
-                    printPause(cluster, producer);
-                }
+                printPause(cluster, producer);
             }
         }
     }
 
-    /** Returns a producer with a small buffer, because records would expire in the default one. */
     private static PacedProducer flood(ClusterProcesses cluster) {
-        return new PacedProducer(
-                cluster.kafkaBootstrap(),
-                Map.of("buffer.memory", 4 * MB),
-                "journal",
-                RECORD_BYTES,
-                1_500);
+        return new PacedProducer(cluster.kafkaBootstrap(), Map.of(), "journal", RECORD_BYTES, 1_500);
     }
 
-    /** Measures three cycles, after one in which the rate settles. */
+    /** Measures two cycles, after one in which the rate settles. */
     private static void printRate(
             String name, ClusterProcesses cluster, List<PacedProducer> producers)
             throws InterruptedException {
         TimeUnit.SECONDS.sleep(CYCLE_SECONDS);
-        int seconds = 3 * CYCLE_SECONDS;
+        int seconds = 2 * CYCLE_SECONDS;
         double before = fallbackBytes(cluster);
         long startNanos = System.nanoTime();
         TimeUnit.SECONDS.sleep(seconds);
@@ -344,6 +337,5 @@ class JournalLoadTest {
                                 .max()
                                 .orElseThrow()
                         / 1e6);
-        cluster.restart(leader);
     }
 }

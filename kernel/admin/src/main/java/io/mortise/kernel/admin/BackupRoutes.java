@@ -42,14 +42,14 @@ public final class BackupRoutes {
     }
 
     private Object create(AdminCall call) throws IOException {
-        AdminCall.Body body = call.body("file", "localOnly");
+        AdminCall.Body body = call.body("file", "localOnly", "skipUnavailable");
         Path file = file(body.text("file"));
         var scope = body.flag("localOnly") ? BackupRun.Scope.LOCAL : BackupRun.Scope.ALL;
         if (!running.compareAndSet(false, true)) {
             throw new RefusedException(Reason.BUSY, "another backup is in progress");
         }
         try {
-            return create(file, scope);
+            return create(file, scope, body.flag("skipUnavailable"));
         } finally {
             running.set(false);
         }
@@ -68,13 +68,18 @@ public final class BackupRoutes {
                 "'file' must be an absolute path on the broker's machine, not '" + text + "'");
     }
 
-    private Object create(Path file, BackupRun.Scope scope) throws IOException {
+    private Object create(Path file, BackupRun.Scope scope, boolean skipUnavailable)
+            throws IOException {
         BackupSource now = source.now();
         String name = String.valueOf(file.getFileName());
         Path folder = file.resolveSibling("");
         BackupRun.Result made;
         try {
-            made = BackupRun.create(now, DiskFileLayer.ownerOnly(folder), name, scope);
+            DiskFileLayer target = DiskFileLayer.ownerOnly(folder);
+            made =
+                    skipUnavailable
+                            ? BackupRun.createWithGaps(now, target, name, scope)
+                            : BackupRun.create(now, target, name, scope);
         } catch (NotDirectoryException absent) {
             throw AdminCall.invalid("'file': there is no directory " + folder);
         }
@@ -85,6 +90,7 @@ public final class BackupRoutes {
         row.put("batches", made.batches());
         row.put("bytes", made.bytes());
         row.put("leftOut", made.leftOut());
+        row.put("gaps", made.gaps().ranges());
         return row;
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
+import io.mortise.kernel.metadata.BackupGaps;
 import io.mortise.kernel.metadata.ImageChunks;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -20,6 +21,8 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,6 +62,10 @@ public final class BackupRun {
     private final BackupSource source;
     private final FileLayer target;
     private final Scope scope;
+
+    /** Null if the backup must be complete. */
+    private final @Nullable PackedRecords packed;
+
     private final List<MetadataRecord.RemoteRootPut> roots = new ArrayList<>();
     private final Set<TopicId> kept = new HashSet<>();
     private final Set<String> leftOut = new TreeSet<>();
@@ -85,14 +92,17 @@ public final class BackupRun {
      *
      * @param bytes the size of the file
      * @param leftOut the topics whose logs were omitted because their engine does not persist data
+     * @param gaps the packed records that were omitted
      */
-    public record Result(int logs, long batches, long bytes, List<String> leftOut) {}
+    public record Result(
+            int logs, long batches, long bytes, List<String> leftOut, BackupGaps gaps) {}
 
     /** A log, its root, and the offset up to which it is copied, which is taken after the root. */
     private record Cut(BrokerTopic topic, int partition, RemoteRoot root, long end) {}
 
-    private BackupRun(BackupSource source, FileLayer target, Scope scope) {
+    private BackupRun(BackupSource source, FileLayer target, Scope scope, boolean allowsGaps) {
         this.scope = scope;
+        this.packed = allowsGaps ? new PackedRecords(scope == Scope.FOR_STORE) : null;
         this.source = source;
         this.target = target;
     }
@@ -104,7 +114,19 @@ public final class BackupRun {
      * @throws RefusedException if the backup fails; no file is left behind
      */
     public static Result create(BackupSource source, FileLayer target, String name, Scope scope) {
-        return new BackupRun(source, target, scope).create(name);
+        return new BackupRun(source, target, scope, false).create(name);
+    }
+
+    /**
+     * Like {@link #create}, but omits and names the records that {@link PackedRecords} rules out.
+     */
+    public static Result createWithGaps(
+            BackupSource source, FileLayer target, String name, Scope scope) {
+        return new BackupRun(source, target, scope, true).create(name);
+    }
+
+    private BackupGaps gaps() {
+        return packed == null ? BackupGaps.NONE : packed.gaps();
     }
 
     private Result create(String name) {
@@ -124,7 +146,7 @@ public final class BackupRun {
             }
             target.rename(beside, name);
             target.forceDirectory("");
-            return new Result(logs, batches, bytes, List.copyOf(leftOut));
+            return new Result(logs, batches, bytes, List.copyOf(leftOut), gaps());
         } catch (RefusedException refused) {
             discard(beside);
             throw refused;
@@ -301,8 +323,12 @@ public final class BackupRun {
         long bytes = 0;
         long count = 0;
         long next = omitted ? end : start;
+        PackedRecords.Log withGaps = packed == null ? null : packed.new Log(from, start, end);
         while (next < end) {
-            RetryingPartition.Read read = from.read(next, end, CHUNK_BYTES);
+            RetryingPartition.Read read =
+                    withGaps == null
+                            ? from.read(next, end, CHUNK_BYTES)
+                            : withGaps.read(next, CHUNK_BYTES);
             if (read == null) {
                 return false;
             }
@@ -321,6 +347,9 @@ public final class BackupRun {
         }
         ByteBuffer sums = ByteBuffer.allocate(20).putLong(count).putLong(bytes);
         out.frame(BackupFormat.LOG_END, sums.putInt((int) crc.getValue()).flip());
+        if (withGaps != null) {
+            withGaps.finish();
+        }
         logs++;
         batches += count;
         batchBytes += bytes;
@@ -341,7 +370,7 @@ public final class BackupRun {
             }
             MetadataImage image = source.metadata().image();
             if (image.plugins().values().equals(before)) {
-                for (byte[] chunk : ImageChunks.of(image, kept, roots)) {
+                for (byte[] chunk : ImageChunks.of(image, kept, roots, gaps())) {
                     out.frame(BackupFormat.METADATA, ByteBuffer.wrap(chunk));
                 }
                 return;

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class RetryingPartition {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_PAUSES = 200;
+    private static final int FEW_PAUSES = 2;
 
     private final BrokerTopic topic;
     private final int index;
@@ -58,7 +59,8 @@ final class RetryingPartition {
             pause(
                     new Refusal(
                             Reason.STORAGE_UNAVAILABLE,
-                            name() + " is not served by this node now, so it cannot be copied"));
+                            name() + " is not served by this node now, so it cannot be copied"),
+                    MAX_PAUSES);
             partition = topic.partition(index);
         }
         return partition;
@@ -69,14 +71,24 @@ final class RetryingPartition {
      * offset}. Returns null if the log now starts after that offset.
      */
     @Nullable Read read(long offset, long end, int maxBytes) throws IOException {
+        return read(offset, end, maxBytes, false, MAX_PAUSES);
+    }
+
+    /** Like {@link #read}, for batches that the caller can do without. */
+    @Nullable Read readWithFewRetries(long offset, long end, int maxBytes) throws IOException {
+        return read(offset, end, maxBytes, false, pauses + FEW_PAUSES);
+    }
+
+    /** Like {@link #read}, but leaves stubs as they are. */
+    @Nullable Read readStored(long offset, long end, int maxBytes) throws IOException {
+        return read(offset, end, maxBytes, true, MAX_PAUSES);
+    }
+
+    private @Nullable Read read(long offset, long end, int maxBytes, boolean stored, int maxPauses)
+            throws IOException {
         while (true) {
             var answer = new CompletableFuture<FetchedBatches>();
-            UnwatchedReads.read(
-                    led(),
-                    offset,
-                    maxBytes,
-                    Visibility.COMMITTED,
-                    Runnable::run,
+            Partition.ReadCallback callback =
                     (batches, refusal) -> {
                         if (batches == null || refusal != null) {
                             answer.completeExceptionally(
@@ -84,7 +96,14 @@ final class RetryingPartition {
                         } else {
                             answer.complete(batches);
                         }
-                    });
+                    };
+            Partition log = led();
+            if (stored && log instanceof UnwatchedReads reads) {
+                reads.peekStored(offset, maxBytes, Visibility.COMMITTED, Runnable::run, callback);
+            } else {
+                UnwatchedReads.read(
+                        log, offset, maxBytes, Visibility.COMMITTED, Runnable::run, callback);
+            }
             try (FetchedBatches batches = answer.join()) {
                 if (batches.sizeInBytes() > 0) {
                     return within(offset, end, batches);
@@ -92,7 +111,8 @@ final class RetryingPartition {
                 pause(
                         new Refusal(
                                 Reason.BUSY,
-                                name() + ": no data could be read at offset " + offset));
+                                name() + ": no data could be read at offset " + offset),
+                        maxPauses);
             } catch (java.util.concurrent.CompletionException failed) {
                 if (!(failed.getCause() instanceof RefusedException refused)) {
                     throw failed;
@@ -100,7 +120,7 @@ final class RetryingPartition {
                 if (refused.refusal().reason() == Reason.OFFSET_OUT_OF_RANGE) {
                     return null;
                 }
-                pause(refused.refusal());
+                pause(refused.refusal(), maxPauses);
             }
         }
     }
@@ -146,9 +166,9 @@ final class RetryingPartition {
         }
     }
 
-    private void pause(Refusal why) {
+    private void pause(Refusal why, int maxPauses) {
         boolean passes = why.remedy() == Remedy.RETRY_LATER || why.remedy() == Remedy.GO_ELSEWHERE;
-        if (!passes || pauses++ >= MAX_PAUSES) {
+        if (!passes || pauses++ >= maxPauses) {
             throw new RefusedException(why);
         }
         var over = new CompletableFuture<Boolean>();
@@ -157,7 +177,7 @@ final class RetryingPartition {
         }
     }
 
-    private String name() {
+    String name() {
         return "topic '" + topic.name() + "' partition " + index;
     }
 }

@@ -2645,6 +2645,7 @@ paths:
               properties:
                 file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}
                 localOnly: {type: boolean, description: Omits the records that are in the object store}
+                skipUnavailable: {type: boolean, description: 'Omits the records of journal groups that cannot be read, instead of failing'}
               additionalProperties: false
       responses:
         '200':
@@ -2661,6 +2662,7 @@ paths:
                   batches: {type: integer, format: int64}
                   bytes: {type: integer, format: int64}
                   leftOut: {type: array, items: {type: string}}
+                  gaps: {type: array, items: {type: string}, description: The records that `skipUnavailable` has omitted}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote:
@@ -2689,6 +2691,8 @@ paths:
                   packedBytes: {type: integer, format: int64, description: The size of the records that are read from packs}
                   lastBackupTimestamp: {type: [integer, 'null'], format: int64}
                   graceEndTimestamp: {type: [integer, 'null'], format: int64, description: The time until which objects from before the last start or take-over are kept}
+                  sparedBytes: {type: integer, format: int64, description: The size of the packs that journal groups keep only because of a recent start of all members}
+                  sparedEndTimestamp: {type: [integer, 'null'], format: int64, description: The time until which packs from before such a start are kept}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/sync:
@@ -2887,7 +2891,9 @@ components:
         leader: {type: [integer, 'null']}
         bytes: {type: [integer, 'null'], format: int64, description: 'The size of its packs, of which each node has a copy'}
         writtenBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that its leader has taken since its election}
-        reason: {type: [string, 'null'], description: 'Why it is not ready, or why its drain does not proceed'}
+        sparedBytes: {type: [integer, 'null'], format: int64, description: The size of the packs that only a recent start of all members keeps}
+        commitMillis: {type: [integer, 'null'], format: int64, description: The median duration of its last commits. Null if it has had no recent writes}
+        reason: {type: [string, 'null'], description: 'Why it is not ready or is slow, or why its drain does not proceed'}
         members:
           type: array
           items:

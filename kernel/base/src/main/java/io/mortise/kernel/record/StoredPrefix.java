@@ -20,6 +20,7 @@ public final class StoredPrefix {
     private final int maxPacks;
     private @Nullable PackId lastPack;
     private int packs;
+    private boolean needsStore;
     private int storedBytes;
     private int wholeBytes;
     private long nextOffset;
@@ -59,6 +60,7 @@ public final class StoredPrefix {
             }
             lastPack = pack;
             packs = packsThen;
+            needsStore |= pack != null && pack.isInStore();
             wholeBytes += size;
             nextOffset = BatchFormat.nextOffset(batches, storedBytes);
             storedBytes += BatchFormat.sizeBytes(batches, storedBytes);
@@ -68,6 +70,11 @@ public final class StoredPrefix {
 
     public boolean hasStubs() {
         return packs > 0;
+    }
+
+    /** Returns true if one of the packs is in the object store. */
+    public boolean needsStore() {
+        return needsStore;
     }
 
     public int storedBytes() {

@@ -24,7 +24,9 @@ public final class JournalGroups {
      * @param leader the id of its leader, or null if it has none
      * @param bytes the size of its packs, of which each node has a copy
      * @param writtenBytes the size of the packs that its leader has taken since its election
-     * @param reason why it is not ready, or why its drain does not proceed
+     * @param sparedBytes the size of the packs that only a recent start of the members keeps
+     * @param commitMillis the duration of its recent commits, or null if there are none
+     * @param reason why it is not ready or is slow, or why its drain does not proceed
      */
     public record Status(
             int id,
@@ -32,6 +34,8 @@ public final class JournalGroups {
             @Nullable Integer leader,
             @Nullable Long bytes,
             @Nullable Long writtenBytes,
+            @Nullable Long sparedBytes,
+            @Nullable Long commitMillis,
             @Nullable String reason,
             List<Node> members) {}
 
@@ -58,6 +62,8 @@ public final class JournalGroups {
         return new Status(
                 group.id(),
                 group.isActive() ? null : "draining",
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.mirror;
 
+import io.mortise.kernel.delivery.read.ReadSource;
 import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.mirror.MirrorFrames.Batches;
 import io.mortise.kernel.mirror.MirrorFrames.Read;
@@ -24,13 +25,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Reads the records of packed topics from the object store, so that they do not pass through the
- * active node. Whatever fails is left to that node, which knows whether the records have moved.
- * Thread-safe.
+ * Reads the records of packed topics from the object store and from journal groups, so that they do
+ * not pass through the active node. Whatever fails is left to that node, which knows whether the
+ * records have moved. Thread-safe.
  */
 final class DirectReads {
     private static final Logger LOG = LoggerFactory.getLogger(DirectReads.class);
-    private static final int MAX_READS = 16;
+    private static final int MAX_STORE_READS = 16;
 
     /** More than most readers ask for, because the mirror caches the rest. */
     private static final int READ_BYTES = 1 << 20;
@@ -42,7 +43,7 @@ final class DirectReads {
     private final MirrorStore store;
     private final Uplink.Lane stubReads;
     private final Scheduler scheduler;
-    private final Semaphore slots = new Semaphore(MAX_READS, true);
+    private final Semaphore storeSlots = new Semaphore(MAX_STORE_READS, true);
 
     DirectReads(MirrorStore store, Uplink.Lane stubReads, Scheduler scheduler) {
         this.store = store;
@@ -52,9 +53,9 @@ final class DirectReads {
 
     /** Passes the result to a consumer on any thread, or null if the active node must read. */
     void read(Partition log, Read read, Consumer<@Nullable Batches> result) {
-        if (!store.isReady()) {
+        if (!store.isReady() && ReadSource.of(log, read.offset()) != ReadSource.GROUPS) {
             result.accept(null);
-        } else if (read.offset() < store.localStart(log)) {
+        } else if (read.offset() < log.localStartOffset()) {
             // Aborted batches are uploaded without their records.
             var empty =
                     new Batches(
@@ -63,7 +64,7 @@ final class DirectReads {
             scheduler.execute(
                     () ->
                             result.accept(
-                                    fetch(
+                                    fetchFromStore(
                                             empty,
                                             () ->
                                                     store.readUploaded(
@@ -84,22 +85,30 @@ final class DirectReads {
 
     private void join(Partition log, Batches stored, Consumer<@Nullable Batches> result) {
         Chunk chunk = stored.chunk();
-        if (StoredPrefix.ofRead(chunk.bytes(), Integer.MAX_VALUE).hasStubs()) {
-            boolean recent = chunk.next() >= log.lastStableOffset();
-            scheduler.execute(
-                    () -> result.accept(fetch(stored, () -> store.join(chunk.bytes(), recent))));
+        StoredPrefix batches = StoredPrefix.ofRead(chunk.bytes(), Integer.MAX_VALUE);
+        boolean recent = chunk.next() >= log.lastStableOffset();
+        Fetch join = () -> store.join(chunk.bytes(), recent);
+        if (batches.needsStore()) {
+            scheduler.execute(() -> result.accept(fetchFromStore(stored, join)));
+        } else if (batches.hasStubs()) {
+            scheduler.execute(() -> result.accept(fetch(stored, join))); // Each group limits these.
         } else {
             result.accept(stored);
         }
     }
 
-    /** Returns a result like {@code stored} with the fetched batches, or null. */
-    private @Nullable Batches fetch(Batches stored, Fetch fetch) {
-        slots.acquireUninterruptibly();
+    private @Nullable Batches fetchFromStore(Batches stored, Fetch fetch) {
+        storeSlots.acquireUninterruptibly();
         try {
-            if (!store.isReady()) {
-                return null;
-            }
+            return store.isReady() ? fetch(stored, fetch) : null;
+        } finally {
+            storeSlots.release();
+        }
+    }
+
+    /** Returns a result like {@code stored} with the fetched batches, or null. */
+    private static @Nullable Batches fetch(Batches stored, Fetch fetch) {
+        try {
             ByteBuf bytes = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(fetch.run()));
             long next = StoredPrefix.ofRead(bytes, Integer.MAX_VALUE).nextOffset();
             return bytes.isReadable()
@@ -109,10 +118,8 @@ final class DirectReads {
                             stored.aborted())
                     : null;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            LOG.debug("Cannot read from the object store; asking the active node", e);
+            LOG.debug("Cannot read a pack or an object; asking the active node", e);
             return null;
-        } finally {
-            slots.release();
         }
     }
 }

@@ -6,6 +6,7 @@ package io.mortise.kernel.mirror;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.append.PartitionOrder;
+import io.mortise.kernel.delivery.read.ReadSource;
 import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.mirror.MirrorFrames.Batches;
 import io.mortise.kernel.mirror.MirrorFrames.FetchPostings;
@@ -17,6 +18,7 @@ import io.mortise.kernel.mirror.MirrorFrames.ReadResult;
 import io.mortise.kernel.mirror.MirrorFrames.Unreadable;
 import io.mortise.kernel.partition.callback.AdvanceListeners;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
+import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.runtime.PluginResources;
@@ -147,9 +149,15 @@ final class MirrorPartition implements Partition, Postings.Remote {
         return state.bounds.start();
     }
 
+    /** The bounds of an idle log are not sent again, so the metadata may be ahead of them. */
     @Override
     public long localStartOffset() {
-        return state.bounds.localStart();
+        LogBounds bounds = state.bounds;
+        return topic() instanceof GenerationalTopic it
+                ? Math.max(
+                        bounds.localStart(),
+                        Math.min(it.remoteRoot(index()).localStart(), bounds.end()))
+                : bounds.localStart();
     }
 
     /** A mirror does not know where stubs are, so this holds for all records of a packed topic. */
@@ -266,7 +274,7 @@ final class MirrorPartition implements Partition, Postings.Remote {
     }
 
     private Uplink.Lane laneAt(long offset) {
-        return mayReadRemotely(offset) ? mirrors.slowReads : mirrors.reads;
+        return mirrors.lane(ReadSource.of(this, offset));
     }
 
     private void answered(Read read, ReadResult result) {

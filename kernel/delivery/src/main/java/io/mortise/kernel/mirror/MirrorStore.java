@@ -8,18 +8,18 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A broker node's own access to the object store. Thread-safe; the reads block. */
+/**
+ * A broker node's own access to the object store and to journal groups. Thread-safe; the reads
+ * block.
+ */
 public interface MirrorStore {
     /** Returns true if the active node has confirmed that both use the same store. */
     boolean isReady();
 
     /**
-     * Returns the local start in the metadata, which the mirror of an idle log has not been sent.
-     * Does not block.
+     * Returns at least the first of some stored batches, with whole batches in place of stubs.
+     * Packs of groups need no ready store.
      */
-    long localStart(Partition log);
-
-    /** Returns at least the first of some stored batches, with whole batches in place of stubs. */
     ByteBuffer join(ByteBuf stored, boolean recent) throws IOException;
 
     /** Reads below the local start offset. The result is empty if the active node must answer. */

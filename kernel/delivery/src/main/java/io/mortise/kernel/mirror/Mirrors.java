@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.read.ReadSource;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Uplink;
@@ -42,15 +43,13 @@ public final class Mirrors {
         }
     }
 
-    final Uplink.Lane reads;
-
-    /** The requests that may wait for an object store. */
-    final Uplink.Lane slowReads;
-
     final Uplink uplink;
+    private final Uplink.Lane diskReads;
+    private final Uplink.Lane storeReads;
+    private final Uplink.Lane groupReads;
     private final Uplink.Lane stubReads;
 
-    /** Null if the node has no object store. */
+    /** Null until the active node takes packs. */
     volatile @Nullable DirectReads direct;
 
     private final DeliveryServices services;
@@ -76,15 +75,25 @@ public final class Mirrors {
         this.uplink = uplink;
         this.stubReads = uplink.lane(16);
         this.maxCacheBytes = maxCacheBytes;
-        this.reads = uplink.lane(16);
-        this.slowReads = uplink.lane(8);
+        this.diskReads = uplink.lane(16);
+        this.storeReads = uplink.lane(8);
+        this.groupReads = uplink.lane(16);
         this.received =
                 metrics.counter(
                         "mortise_mirror_received_bytes_total",
                         "Bytes of batches that a broker node has received");
     }
 
-    /** Has the mirrors of packed topics read from an object store. */
+    /** Returns the lane for a request to the active node that may wait for some storage. */
+    Uplink.Lane lane(ReadSource source) {
+        return switch (source) {
+            case DISK -> diskReads;
+            case STORE -> storeReads;
+            case GROUPS -> groupReads;
+        };
+    }
+
+    /** Has the mirrors of packed topics read their packs and objects on this node. */
     public void use(MirrorStore store) {
         direct = new DirectReads(store, stubReads, services.scheduler());
     }

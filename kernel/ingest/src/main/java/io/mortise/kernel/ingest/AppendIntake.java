@@ -17,6 +17,7 @@ import io.mortise.kernel.ingest.IngestFrames.Group;
 import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.partition.StubPartition;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.record.PackId;
@@ -25,7 +26,6 @@ import io.mortise.kernel.remote.TierService;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
@@ -101,7 +101,7 @@ final class AppendIntake {
             reply.refuse(OUT_OF_TURN);
             return;
         }
-        Registration admission;
+        PackAdmission.Admitted admission;
         try {
             admission = admitStubs(request);
         } catch (RefusedException e) {
@@ -111,16 +111,17 @@ final class AppendIntake {
         }
         nextNumbers[request.lane()]++;
         TierService tiering = services.tiering();
+        WritePath path = Lane.PATHS.get(request.lane());
         var frame =
                 new AdmittedFrame(
                         request.groups().stream().mapToInt(it -> it.entries().size()).sum(),
                         loop,
-                        admission,
-                        results ->
-                                reply.send(
-                                        new Appended(
-                                                tiering != null && tiering.areRewritesBehind(),
-                                                results)));
+                        admission.untilSequenced(),
+                        results -> {
+                            admission.untilAnswered().close();
+                            reply.send(
+                                    new Appended(tiering != null && tiering.slows(path), results));
+                        });
         for (Group group : request.groups()) {
             group.entries().forEach(this::count);
             List<Slot> slots = frame.add(group, services.topics());
@@ -148,10 +149,10 @@ final class AppendIntake {
                 frameBytes.sum(), journalBytes.sum(), storeBytes.sum());
     }
 
-    private Registration admitStubs(Append request) {
+    private PackAdmission.Admitted admitStubs(Append request) {
         PackId pack = request.pack();
         if (pack == null) {
-            return () -> {};
+            return PackAdmission.Admitted.NO_PACK;
         }
         for (Group group : request.groups()) {
             for (Entry entry : group.entries()) {

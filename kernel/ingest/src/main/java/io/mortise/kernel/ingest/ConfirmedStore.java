@@ -155,11 +155,6 @@ final class ConfirmedStore implements PackStore, MirrorStore {
     }
 
     @Override
-    public long localStart(Partition log) {
-        return writer.root(log).localStart();
-    }
-
-    @Override
     public ByteBuffer readUploaded(Partition log, long offset, int maxBytes) throws IOException {
         try {
             return writer.readUploaded(log, offset, maxBytes);

@@ -101,8 +101,8 @@ final class NodeLanes {
                     opened.close();
                 });
         node.sessions().use(stream, List.copyOf(opened.packing()));
+        node.mirrors().use(store);
         if (context.config().store() != null) {
-            node.mirrors().use(store);
             context.scheduler().execute(store::check);
         }
     }

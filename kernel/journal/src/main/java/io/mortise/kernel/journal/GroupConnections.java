@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.channel.EventLoop;
 
@@ -29,6 +30,7 @@ final class GroupConnections implements AutoCloseable {
     private final KnownGroups groups;
     private final PeerLink template;
     private final Scheduler scheduler;
+    private final Clock clock;
     private final Map<NodeConnection.Target, NodeConnection> nodes = new LinkedHashMap<>();
     private volatile Runnable listener = () -> {};
 
@@ -41,7 +43,8 @@ final class GroupConnections implements AutoCloseable {
      *
      * @param template a link with the cluster's key
      */
-    GroupConnections(KnownGroups groups, PeerLink template, Scheduler scheduler) {
+    GroupConnections(KnownGroups groups, PeerLink template, Scheduler scheduler, Clock clock) {
+        this.clock = clock;
         this.groups = groups;
         this.template = template;
         this.scheduler = scheduler;
@@ -92,6 +95,7 @@ final class GroupConnections implements AutoCloseable {
                                                 target,
                                                 requireNonNull(link),
                                                 scheduler,
+                                                clock,
                                                 () -> listener.run())));
         obsolete.forEach(NodeConnection::close);
         listener.run();

@@ -100,5 +100,8 @@ final class GroupLeadership {
         }
         accepted = new Accepted(orders.packsFrom(), clock.nanoTime());
         ledgers.epochs().filter(orders::releases).forEach(ledgers::delete);
+        if (orders.releasedBelow() != null) {
+            orders.releasedBelow().forEach(ledgers::deleteBelow);
+        }
     }
 }

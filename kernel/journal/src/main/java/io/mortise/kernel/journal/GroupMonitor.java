@@ -5,7 +5,9 @@ package io.mortise.kernel.journal;
 
 import io.mortise.kernel.cluster.JournalGroups;
 import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.GroupPacks;
+import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -24,16 +26,20 @@ final class GroupMonitor implements GroupPacks.Registry {
     private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long ALARM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long SLOW_COMMIT_MILLIS = 250;
+
     private record Timed<T>(T value, long nanos) {}
 
     private final KnownGroups groups;
+    private final SettledPacks settled;
     private final Clock clock;
     private final long startNanos;
     private final Map<Integer, Timed<GroupReport.Leader>> reports = new ConcurrentHashMap<>();
     private final Map<Integer, Timed<String>> refusals = new ConcurrentHashMap<>();
     private volatile long readyNanos;
 
-    GroupMonitor(KnownGroups groups, Clock clock) {
+    GroupMonitor(KnownGroups groups, SettledPacks settled, Clock clock) {
+        this.settled = settled;
         this.groups = groups;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
@@ -82,8 +88,27 @@ final class GroupMonitor implements GroupPacks.Registry {
      * A copy of the members gets no reports, so it acknowledges nothing that a group may delete.
      */
     @Override
-    public boolean admits(int group) {
-        return groups.isActive(group) && reports.containsKey(group);
+    public @Nullable Registration admit(PackId pack) {
+        return groups.isActive(pack.place()) && reports.containsKey(pack.place())
+                ? settled.admit(pack)
+                : null;
+    }
+
+    private Stream<GroupReport.Leader> activeLeaders() {
+        return reports.keySet().stream()
+                .filter(groups::isActive)
+                .map(it -> recent(reports, it))
+                .filter(Objects::nonNull);
+    }
+
+    @Override
+    public boolean haveRoom() {
+        return activeLeaders().anyMatch(it -> it.takesPacks() && !it.isShortOfSpace());
+    }
+
+    @Override
+    public long sparedBytes() {
+        return activeLeaders().mapToLong(GroupReport.Leader::sparedBytes).sum();
     }
 
     @Override
@@ -117,17 +142,19 @@ final class GroupMonitor implements GroupPacks.Registry {
     JournalGroups.Status describe(JournalGroup group, @Nullable String drainProblem) {
         if (group.stage() == JournalGroup.Stage.REMOVED) {
             return new JournalGroups.Status(
-                    group.id(), "removed", null, null, null, null, List.of());
+                    group.id(), "removed", null, null, null, null, null, null, List.of());
         }
         GroupReport.Leader leader = recent(reports, group.id());
         String reason =
                 !group.isActive() && drainProblem != null
                         ? drainProblem
-                        : leader == null ? silence(group) : leader.full();
+                        : leader == null ? silence(group) : problem(leader);
         return leader == null
                 ? new JournalGroups.Status(
                         group.id(),
                         state(group),
+                        null,
+                        null,
                         null,
                         null,
                         null,
@@ -139,8 +166,33 @@ final class GroupMonitor implements GroupPacks.Registry {
                         leader.nodeId(),
                         leader.bytes(),
                         leader.writtenBytes(),
+                        leader.sparedBytes(),
+                        leader.commitMillis(),
                         reason,
                         JournalGroups.nodes(group, leader.inSync()));
+    }
+
+    private @Nullable String problem(GroupReport.Leader leader) {
+        if (leader.full() != null) {
+            return leader.full()
+                    + (leader.sparedBytes() == 0
+                            ? ""
+                            : ". %d bytes are packs from before a start of all members, which are kept for up to a day"
+                                    .formatted(leader.sparedBytes()));
+        }
+        if (!isSlow(leader)) {
+            return null;
+        }
+        return "its commits take %d ms, so %s"
+                .formatted(
+                        leader.commitMillis(),
+                        activeLeaders().anyMatch(it -> it.takesPacks() && !isSlow(it))
+                                ? "broker nodes prefer faster groups"
+                                : "producers of topics with write.path=journal wait that long");
+    }
+
+    private static boolean isSlow(GroupReport.Leader leader) {
+        return leader.commitMillis() != null && leader.commitMillis() >= SLOW_COMMIT_MILLIS;
     }
 
     private String silence(JournalGroup group) {
@@ -163,7 +215,7 @@ final class GroupMonitor implements GroupPacks.Registry {
                 .filter(it -> state(it).equals("full"))
                 .map(
                         it ->
-                                "journal group %d is full, so it takes no writes. 'mortise remote status' shows whether uploads are behind"
+                                "journal group %d is full, so it takes no writes. 'mortise remote status' shows whether uploads are behind, or packs are kept after a start"
                                         .formatted(it.id()));
     }
 

@@ -3,11 +3,13 @@
 
 package io.mortise.kernel.journal;
 
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.PackEpochs;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The active node's response to a {@link GroupReport}.
@@ -16,13 +18,18 @@ import java.util.List;
  * @param record what the group must store about the members before it takes packs
  * @param packsFrom no stub names a pack of a lower epoch
  * @param spared the epochs whose ledgers must stay nevertheless
+ * @param releasedBelow the offset below which a spared ledger's packs can go, by its epoch. Null
+ *     from 0.8.0
+ * @param members the present members. Null from 0.8.0
  */
 record GroupOrders(
         Outcome outcome,
         String why,
         @Nullable GroupRecord record,
         long packsFrom,
-        List<PackEpochs.Period> spared) {
+        List<PackEpochs.Period> spared,
+        @Nullable Map<Long, Long> releasedBelow,
+        @Nullable List<JournalGroup.Node> members) {
     enum Outcome {
         ACCEPTED,
         /** The group keeps its data, and takes no packs. */
@@ -32,7 +39,7 @@ record GroupOrders(
     }
 
     static GroupOrders of(Outcome outcome, String why) {
-        return new GroupOrders(outcome, why, null, 0, List.of());
+        return new GroupOrders(outcome, why, null, 0, List.of(), null, null);
     }
 
     boolean releases(long epoch) {

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.journal;
 
+import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
@@ -32,16 +33,20 @@ final class GroupRegistrar {
     private static final int MAX_GROUPS = 24;
 
     private final NodeCore node;
+    private final ClusterNode cluster;
     private final GroupMonitor monitor;
+    private final SettledPacks settled;
     private final Metadata metadata;
 
-    GroupRegistrar(NodeCore node, GroupMonitor monitor) {
+    GroupRegistrar(NodeCore node, ClusterNode cluster, GroupMonitor monitor, SettledPacks settled) {
+        this.cluster = cluster;
+        this.settled = settled;
         this.node = node;
         this.monitor = monitor;
         this.metadata = node.environment().metadata();
     }
 
-    /** Blocks while it stores a new or changed group. */
+    /** Blocks while it stores a new or changed group, or its settled packs. */
     GroupOrders answer(GroupReport report) {
         int number = report.group().number();
         try {
@@ -68,13 +73,18 @@ final class GroupRegistrar {
         if (group == null || report.leader() == null) {
             return GroupOrders.of(GroupOrders.Outcome.ACCEPTED, "");
         }
+        settled.settle(number, report.leader());
         monitor.reported(number, report.leader());
         return new GroupOrders(
                 GroupOrders.Outcome.ACCEPTED,
                 "",
                 new GroupRecord(number, image.clusterId(), RestoreMark.read(image)),
                 PackEpochs.of(image).neededFrom(),
-                PackEpochs.spared(image, node.environment().clock().wallMillis()));
+                PackEpochs.spared(image, node.environment().clock().wallMillis()),
+                SettledPacks.released(image, number, report.leader()),
+                cluster.members().roster().members().stream()
+                        .map(it -> new JournalGroup.Node(it.nodeId(), it.host(), it.port()))
+                        .toList());
     }
 
     /** Returns the records that a report calls for, or refuses it with {@code INVALID_CONFIG}. */

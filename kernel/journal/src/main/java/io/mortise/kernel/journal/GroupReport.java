@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.JournalGroup;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
@@ -25,6 +26,8 @@ record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
      * @param oldestEpoch that of its oldest ledger which no order has released, or {@link
      *     Long#MAX_VALUE}
      * @param full describes a full disk, or is null
+     * @param commitMillis the duration of its recent commits, or null if there are none
+     * @param space null if the leader runs 0.8.0
      */
     record Leader(
             int nodeId,
@@ -36,5 +39,24 @@ record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
             long writtenBytes,
             long oldestEpoch,
             @Nullable String full,
-            boolean takesPacks) {}
+            boolean takesPacks,
+            @Nullable Long commitMillis,
+            @Nullable Space space) {
+        /** Returns true if the ledgers have more than half of the space that they can have. */
+        boolean isShortOfSpace() {
+            return full != null || space == null || bytes > space.freeBytes;
+        }
+
+        long sparedBytes() {
+            return space == null ? 0 : space.sparedBytes;
+        }
+    }
+
+    /**
+     * The use of a leader's disks.
+     *
+     * @param sparedBytes the size of the ledgers that only a recent start of the members keeps
+     * @param ledgerEnds the committed end of each of the newest ledgers, by its epoch
+     */
+    record Space(long freeBytes, long sparedBytes, Map<Long, Long> ledgerEnds) {}
 }

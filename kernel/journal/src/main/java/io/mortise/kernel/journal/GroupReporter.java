@@ -27,17 +27,15 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Reports a journal node's group to the active node, and passes the orders on. It asks only the
- * members of {@code cluster.meta}, so a copy of their disks elsewhere has no say. Thread-safe.
+ * members of its {@link MemberList}, so a copy of their disks elsewhere has no say. Thread-safe.
  */
 final class GroupReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReporter.class);
@@ -48,18 +46,19 @@ final class GroupReporter implements AutoCloseable {
 
     private static final long ALARM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Answer(int memberId, GroupOrders orders, long nanos) {}
+    private record Answer(JournalGroup.Node member, GroupOrders orders, long nanos) {}
 
     private final NodeCore node;
     private final ClusterNode cluster;
     private final Ledgers ledgers;
     private final GroupLeadership leadership;
-    private final LongSupplier writtenBytes;
+    private final LedgerAppends appends;
     private final Consumer<Refusal> exit;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final Map<Integer, PeerClient> members = new TreeMap<>();
-    private final Set<Integer> asking = ConcurrentHashMap.newKeySet();
+    private final MemberList members;
+    private final Map<JournalGroup.Node, PeerClient> clients = new ConcurrentHashMap<>();
+    private final Set<JournalGroup.Node> asking = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
     private final Registration ticking;
     private volatile @Nullable Answer last;
@@ -75,23 +74,25 @@ final class GroupReporter implements AutoCloseable {
             ClusterNode cluster,
             Ledgers ledgers,
             GroupLeadership leadership,
-            LongSupplier writtenBytes,
+            LedgerAppends appends,
             Consumer<Refusal> exit) {
         this.node = node;
         this.cluster = cluster;
         this.ledgers = ledgers;
         this.leadership = leadership;
-        this.writtenBytes = writtenBytes;
+        this.appends = appends;
         this.exit = exit;
         this.clock = node.environment().clock();
         this.scheduler = node.environment().scheduler();
         this.quietNanos = clock.nanoTime();
-        requireNonNull(requireNonNull(node.config().cluster()).journal())
-                .meta()
-                .forEach(
-                        it ->
-                                members.put(
-                                        it.id(), cluster.link().client(it.host(), it.port() + 1)));
+        this.members =
+                new MemberList(
+                        node.environment().metadata(),
+                        requireNonNull(requireNonNull(node.config().cluster()).journal())
+                                .meta()
+                                .stream()
+                                .map(it -> new JournalGroup.Node(it.id(), it.host(), it.port()))
+                                .toList());
         this.ticking = scheduler.repeat(this::tick, TICK_NANOS);
     }
 
@@ -116,9 +117,10 @@ final class GroupReporter implements AutoCloseable {
                                 leading ? describeGroup() : null));
         Answer known = last;
         boolean searches = known == null || clock.nanoTime() - known.nanos > SEARCH_NANOS;
-        for (int id : searches ? members.keySet() : Set.of(requireNonNull(known).memberId)) {
-            if (asking.add(id)) {
-                scheduler.execute(() -> ask(id, report, leading));
+        for (JournalGroup.Node member :
+                searches ? members.all() : Set.of(requireNonNull(known).member)) {
+            if (asking.add(member)) {
+                scheduler.execute(() -> ask(member, report, leading));
             }
         }
         String problem = problem();
@@ -132,6 +134,7 @@ final class GroupReporter implements AutoCloseable {
         List<ClusterStatus.NodeStatus> nodes = cluster.status().members();
         String full = leadership.checkDisks();
         long packsFrom = leadership.packsFrom();
+        long commitNanos = appends.commitNanos();
         return new GroupReport.Leader(
                 cluster.nodeId(),
                 cluster.replicator().term(),
@@ -144,31 +147,35 @@ final class GroupReporter implements AutoCloseable {
                         .collect(Collectors.toSet()),
                 node.environment().metadata().featureLevel().number(),
                 ledgers.bytes(),
-                writtenBytes.getAsLong(),
+                appends.writtenBytes(),
                 ledgers.epochs().filter(it -> it >= packsFrom).min().orElse(Long.MAX_VALUE),
                 full,
-                leadership.takesPacks());
+                leadership.takesPacks(),
+                commitNanos == 0 ? null : TimeUnit.NANOSECONDS.toMillis(commitNanos),
+                ledgers.space(packsFrom));
     }
 
     /** Only a leader keeps its connection, because the active node accepts few. Blocks. */
-    private void ask(int id, byte[] report, boolean leading) {
-        PeerClient member = requireNonNull(members.get(id));
+    private void ask(JournalGroup.Node member, byte[] report, boolean leading) {
+        PeerClient client =
+                clients.computeIfAbsent(
+                        member, it -> cluster.link().client(it.host(), it.port() + 1));
         boolean keeps = false;
         try {
-            byte[] response = Stages.join(member.request(FrameKind.JOURNAL, report));
+            byte[] response = Stages.join(client.request(FrameKind.JOURNAL, report));
             keeps = leading;
-            received(id, NodeJson.decode(response, GroupOrders.class));
+            received(member, NodeJson.decode(response, GroupOrders.class));
         } catch (RuntimeException e) {
-            failures.put(id, String.valueOf(Stages.cause(e).getMessage()));
+            failures.put(member.id(), String.valueOf(Stages.cause(e).getMessage()));
         } finally {
             if (!keeps) {
-                member.disconnect();
+                client.disconnect();
             }
-            asking.remove(id);
+            asking.remove(member);
         }
     }
 
-    private void received(int id, GroupOrders orders) {
+    private void received(JournalGroup.Node member, GroupOrders orders) {
         switch (orders.outcome()) {
             case ACCEPTED -> leadership.obey(orders);
             case REFUSED -> leadership.refused();
@@ -176,7 +183,10 @@ final class GroupReporter implements AutoCloseable {
         }
         failures.clear();
         quietNanos = clock.nanoTime();
-        last = new Answer(id, orders, quietNanos);
+        last = new Answer(member, orders, quietNanos);
+        if (orders.members() != null && leadership.isLeading()) {
+            members.learn(orders.members());
+        }
     }
 
     /** Returns why the members do not use this group, or null. */

@@ -46,8 +46,13 @@ final class GroupUse {
 
         KnownGroups groups = follow(core);
         connectToGroups(core, groups, cluster.link());
-        var monitor = new GroupMonitor(groups, core.environment().clock());
         TierService tiering = store(core).tiering();
+        var settled =
+                new SettledPacks(
+                        core.environment().metadata(),
+                        core.environment().clock(),
+                        () -> tiering == null || tiering.isGraceDue());
+        var monitor = new GroupMonitor(groups, settled, core.environment().clock());
         if (tiering != null) {
             tiering.packAdmission().useGroups(monitor);
         }
@@ -55,7 +60,7 @@ final class GroupUse {
                 core.closings().add(new Drains(node, groups, monitor, tiering), Drains::close);
         addRoutes(node, drains::status, drains::begin);
         cluster.groups().describeWith(drains::describe);
-        var registrar = new GroupRegistrar(core, monitor);
+        var registrar = new GroupRegistrar(core, cluster, monitor, settled);
         cluster.link()
                 .serve(
                         FrameKind.JOURNAL,
@@ -120,7 +125,8 @@ final class GroupUse {
                         groups,
                         connectToGroups(core, groups, node.peers()),
                         store(core).access(),
-                        core.environment().clock());
+                        core.environment().clock(),
+                        core.environment().metrics().kernel());
         requireNonNull(core.services().find(IngestService.class)).useGroups(puts);
     }
 
@@ -138,7 +144,11 @@ final class GroupUse {
         GroupConnections connections =
                 node.closings()
                         .add(
-                                new GroupConnections(groups, peers, node.environment().scheduler()),
+                                new GroupConnections(
+                                        groups,
+                                        peers,
+                                        node.environment().scheduler(),
+                                        node.environment().clock()),
                                 GroupConnections::close);
         store(node).access().useGroups(new GroupReads(groups, connections));
         return connections;

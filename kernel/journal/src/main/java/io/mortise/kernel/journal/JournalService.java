@@ -64,7 +64,7 @@ public final class JournalService implements JournalRole {
                 node.closings()
                         .add(
                                 new GroupReporter(
-                                        node, cluster, ledgers, own, server::writtenBytes, exit),
+                                        node, cluster, ledgers, own, server.appends(), exit),
                                 GroupReporter::close);
         node.alarms().add(AlarmKind.GROUP_UNAVAILABLE, () -> Stream.ofNullable(reporter.problem()));
         environment

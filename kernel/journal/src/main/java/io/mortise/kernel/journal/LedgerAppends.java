@@ -6,6 +6,7 @@ package io.mortise.kernel.journal;
 import io.mortise.kernel.journal.JournalFrames.LedgerOffset;
 import io.mortise.kernel.journal.JournalFrames.PutPack;
 import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.remote.RecentLatency;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -30,9 +31,10 @@ final class LedgerAppends {
     private final Executor loop;
     private final Clock clock;
     private final Metrics.Counter written;
+    private final RecentLatency commits;
     private volatile long writtenBytes;
-    private long pendingBytes;
-    private long progressNanos;
+    private volatile long pendingBytes;
+    private volatile long progressNanos;
     private long newestEpoch;
 
     LedgerAppends(Ledgers ledgers, Executor loop, Clock clock, Metrics metrics) {
@@ -43,6 +45,16 @@ final class LedgerAppends {
                 metrics.counter(
                         "mortise_journal_written_bytes_total",
                         "Bytes of the packs that this journal node has committed as the leader");
+        this.commits = new RecentLatency(clock);
+        metrics.gauge(
+                "mortise_journal_commit_seconds",
+                "Recent duration of a pack's commit on this journal node, as the leader",
+                () -> commitNanos() / 1e9);
+    }
+
+    /** Returns the duration of the recent commits, or of a stall in progress. Thread-safe. */
+    long commitNanos() {
+        return Math.max(commits.nanos(), TimeUnit.MILLISECONDS.toNanos(stalledMillis()));
     }
 
     /** Thread-safe. */
@@ -60,16 +72,19 @@ final class LedgerAppends {
                         Integer.MAX_VALUE);
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     void put(PutPack pack, Reply reply) {
         int bytes = pack.content().readableBytes();
         if (pendingBytes > MAX_PENDING_BYTES) {
             reply.refuse(new Refusal(Reason.BUSY, "too many packs are waiting for their commit"));
             return;
         }
-        progressNanos = pendingBytes == 0 ? clock.nanoTime() : progressNanos;
+        long startNanos = clock.nanoTime();
+        progressNanos = pendingBytes == 0 ? startNanos : progressNanos;
         pendingBytes += bytes;
         var token = new CompletableFuture<LedgerOffset>();
-        reply.sendWhenDone(token.whenComplete((_, failure) -> ended(bytes, failure == null)));
+        reply.sendWhenDone(
+                token.whenComplete((_, failure) -> ended(bytes, startNanos, failure == null)));
         var _ =
                 ledgers.open(pack.epoch())
                         .thenAcceptAsync(
@@ -125,10 +140,11 @@ final class LedgerAppends {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
-    private void ended(int bytes, boolean committed) {
+    private void ended(int bytes, long startNanos, boolean committed) {
         pendingBytes -= bytes;
         if (committed) {
             progressNanos = clock.nanoTime();
+            commits.record(startNanos);
             writtenBytes += bytes;
             written.add(bytes);
         }

@@ -98,11 +98,13 @@ final class LedgerReads {
         this.replicator = replicator;
     }
 
-    /** Returns a range, or null if this node has not applied all its chunks. */
+    /** Returns a range, or null if this node has deleted it or not applied all its chunks. */
     @Nullable ByteBuf readCommitted(ReadPack range) throws IOException {
         var chunks = new Chunks(range);
         Partition log = ledgers.log(range.epoch());
-        if (log == null || log.highWatermark() < chunks.endOffset) {
+        if (log == null
+                || log.highWatermark() < chunks.endOffset
+                || range.token() < log.logStartOffset()) {
             return null;
         }
         readApplied(log, chunks);

@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
@@ -42,6 +44,7 @@ final class Ledgers {
     /** More than a chunk's batch and record add to it. */
     static final int CHUNK_OVERHEAD_BYTES = 128;
 
+    private static final int MAX_REPORTED_ENDS = 4;
     private static final String PREFIX = "ledger-";
     private static final Map<String, String> CONFIGS =
             Map.of("durability", "DISK", "retention.ms", "-1", "retention.bytes", "-1");
@@ -75,13 +78,45 @@ final class Ledgers {
                 .mapToLong(it -> Long.parseLong(it.substring(PREFIX.length())));
     }
 
+    private @Nullable Partition local(long epoch) {
+        BrokerTopic ledger = find(epoch);
+        return ledger == null ? null : logs.find(ledger.logId(0));
+    }
+
     /** Returns the size of this node's ledgers. */
     long bytes() {
-        return topics.all().stream()
-                .map(it -> logs.find(it.logId(0)))
+        return bytesBelow(Long.MAX_VALUE);
+    }
+
+    private long bytesBelow(long epoch) {
+        return epochs().filter(it -> it < epoch)
+                .mapToObj(this::local)
                 .filter(Objects::nonNull)
                 .mapToLong(Partition::sizeInBytes)
                 .sum();
+    }
+
+    /**
+     * Describes the use of this node's disks. May block.
+     *
+     * @param packsFrom no stub names a pack of a lower epoch
+     */
+    GroupReport.Space space(long packsFrom) {
+        Map<Long, Long> ends = new TreeMap<>();
+        for (long epoch :
+                epochs().boxed()
+                        .sorted(Comparator.reverseOrder())
+                        .limit(MAX_REPORTED_ENDS)
+                        .toList()) {
+            Partition log = local(epoch);
+            if (log != null && log.highWatermark() > 0) {
+                ends.put(epoch, log.highWatermark());
+            }
+        }
+        return new GroupReport.Space(
+                logs.directories().stream().mapToLong(it -> it.usableBytes()).min().orElse(0),
+                bytesBelow(packsFrom),
+                ends);
     }
 
     /** Returns the open ledger of an epoch on the leader, after creating it if necessary. */
@@ -111,6 +146,26 @@ final class Ledgers {
         if (ledger != null) {
             topics.delete(ledger.id())
                     .thenRun(() -> LOG.debug("Deleted the ledger of epoch {}", epoch));
+        }
+    }
+
+    /** Has the leader delete the packs of a ledger below an offset, like {@link #delete}. */
+    void deleteBelow(long epoch, long offset) {
+        Partition log = local(epoch);
+        if (log != null && offset >= log.logEndOffset()) {
+            delete(epoch);
+        } else if (log != null && offset > log.logStartOffset()) {
+            log.advanceStart(
+                    offset,
+                    Runnable::run,
+                    refusal -> {
+                        if (refusal != null) {
+                            LOG.debug(
+                                    "Cannot shorten the ledger of epoch {}: {}",
+                                    epoch,
+                                    refusal.message());
+                        }
+                    });
         }
     }
 

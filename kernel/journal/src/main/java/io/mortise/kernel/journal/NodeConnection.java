@@ -13,8 +13,10 @@ import io.mortise.kernel.link.Request;
 import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.kernel.remote.RecentLatency;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -54,7 +56,11 @@ final class NodeConnection {
     /** The number of unanswered puts. */
     int puts;
 
-    NodeConnection(Target target, PeerLink link, Scheduler scheduler, Runnable onChange) {
+    final RecentLatency putLatency;
+
+    NodeConnection(
+            Target target, PeerLink link, Scheduler scheduler, Clock clock, Runnable onChange) {
+        this.putLatency = new RecentLatency(clock);
         this.target = target;
         this.link = link;
         this.scheduler = scheduler;

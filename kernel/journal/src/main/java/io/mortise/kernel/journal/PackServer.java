@@ -86,9 +86,9 @@ final class PackServer implements AutoCloseable {
                                         () -> answer(hello), loop.eventLoop()));
     }
 
-    /** Thread-safe. */
-    long writtenBytes() {
-        return appends.writtenBytes();
+    /** Returns the appends, for their thread-safe figures. */
+    LedgerAppends appends() {
+        return appends;
     }
 
     private PeerLink.StreamAnswer answer(byte[] hello) {

@@ -123,6 +123,16 @@ public final class LogDirectory {
         return files;
     }
 
+    /** Returns the free space of the directory's file system, or 0 if it is unknown. May block. */
+    public long usableBytes() {
+        FileLayer mounted = files;
+        try {
+            return mounted == null ? 0 : mounted.usableBytes();
+        } catch (IOException _) {
+            return 0;
+        }
+    }
+
     @Nullable Source source() {
         return source;
     }

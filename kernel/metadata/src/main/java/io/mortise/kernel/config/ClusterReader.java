@@ -115,8 +115,16 @@ final class ClusterReader {
                 peers,
                 key(),
                 section.integer("electionTimeoutMillis", 1_000, 300, 60_000),
-                section.number("maxRaftLogBytes", 1L << 30, 16L << 20, 1L << 40),
-                section.number("copyBytesPerSecond", 100L << 20, 1L << 20, 1L << 40),
+                section.number(
+                        "maxRaftLogBytes",
+                        journal == null ? 1L << 30 : 2L << 30,
+                        16L << 20,
+                        1L << 40),
+                section.number(
+                        "copyBytesPerSecond",
+                        journal == null ? 100L << 20 : 400L << 20,
+                        1L << 20,
+                        1L << 40),
                 section.integer(
                         "brokerTimeoutSeconds", ClusterConfig.BROKER_TIMEOUT_SECONDS, 2, 300),
                 false,

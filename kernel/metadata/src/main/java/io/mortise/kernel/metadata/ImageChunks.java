@@ -23,7 +23,7 @@ public final class ImageChunks {
      * @param roots replace all roots of the image, which are newer than the backup's logs
      */
     public static List<byte[]> of(
-            MetadataImage image, Set<TopicId> kept, List<RemoteRootPut> roots) {
+            MetadataImage image, Set<TopicId> kept, List<RemoteRootPut> roots, BackupGaps gaps) {
         List<MetadataRecord> others =
                 image.topics().values().stream()
                         .map(TopicEntry::id)
@@ -41,6 +41,9 @@ public final class ImageChunks {
                 .filter(it -> image.topic(new TopicId(it.topic())) != null)
                 .forEach(records::add);
         records.addAll(others);
+        if (gaps.records() > 0) {
+            records.add(gaps.toRecord());
+        }
         return SnapshotCodec.write(
                 Replay.apply(MetadataImage.EMPTY, records).withVersion(image.version()));
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,15 @@ public record PackEpochs(long neededFrom, List<Period> periods) {
         long from = kept.size() < MAX_PERIODS ? neededFrom : kept.removeLast().from;
         kept.add(new Period(from, epoch, nowMillis + GRACE_MILLIS));
         return new PackEpochs(neededFrom, kept);
+    }
+
+    /** Returns the time at which the last period ends, or null if none is in force. */
+    public static @Nullable Long sparedEndMillis(MetadataImage image, long nowMillis) {
+        return of(image).periods.stream()
+                .map(Period::endMillis)
+                .filter(it -> it > nowMillis)
+                .max(Long::compare)
+                .orElse(null);
     }
 
     /** Returns the periods in force, including one for all earlier packs if the store is ahead. */

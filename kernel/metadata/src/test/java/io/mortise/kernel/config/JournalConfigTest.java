@@ -43,6 +43,21 @@ class JournalConfigTest {
                                 7, List.of(new MetadataConfig.Peer(0, "127.0.0.1", 9100))));
     }
 
+    /** The sizing page gives a group 100 MB/s. */
+    @Test
+    void aJournalNodeCopiesFasterThanItsGroupIsWritten() throws ConfigException {
+        ClusterConfig journal =
+                requireNonNull(read("journal", "group: 7, PEERS, META", "").cluster());
+        ClusterConfig limited =
+                requireNonNull(
+                        read("journal", "group: 7, PEERS, META, copyBytesPerSecond: 5MB", "")
+                                .cluster());
+
+        assertThat(journal.copyBytesPerSecond()).isEqualTo(400L << 20);
+        assertThat(journal.maxRaftLogBytes()).isEqualTo(2L << 30);
+        assertThat(limited.copyBytesPerSecond()).isEqualTo(5L << 20);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -4,6 +4,9 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.record.PackId;
+import io.mortise.spi.Registration;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -13,8 +16,17 @@ import java.util.function.Predicate;
 public interface GroupPacks {
     /** The groups as the active node knows them. Thread-safe; no method blocks. */
     interface Registry {
-        /** Returns true if new stubs may name the packs of a group. */
-        boolean admits(int group);
+        /**
+         * Admits the stubs of a pack, or returns null if it must be put again. Close the result
+         * once, when all are committed or refused.
+         */
+        @Nullable Registration admit(PackId pack);
+
+        /** Returns true if a group that takes packs has used less than half of its space. */
+        boolean haveRoom();
+
+        /** Returns the size of the packs that the groups keep only because of a recent start. */
+        long sparedBytes();
 
         /** Returns true if a group may have packs below an epoch, and no order to delete them. */
         boolean mayHavePacksBelow(long epoch);

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -72,6 +73,7 @@ final class JoinedBatches {
 
     final List<Slot> slots = new ArrayList<>();
     private final ByteBuf whole;
+    private Map<Integer, IOException> failures = Map.of();
 
     JoinedBatches(ByteBuf stored) {
         whole = Unpooled.wrappedBuffer(new byte[StoredPrefix.wholeBytesOf(stored)]);
@@ -88,6 +90,25 @@ final class JoinedBatches {
                                 Unpooled.wrappedBuffer(whole.array(), index, size)));
             }
             index += size;
+        }
+    }
+
+    /** Notes the places that have not answered, whose absent bodies are not lost. */
+    void noteFailures(Map<Integer, IOException> byPlace) {
+        failures = byPlace;
+    }
+
+    /** Throws the failure of a place from which a body is absent. */
+    void requireAnswers() throws IOException {
+        for (Slot slot : lost()) {
+            requireAnswer(slot);
+        }
+    }
+
+    private void requireAnswer(Slot slot) throws IOException {
+        IOException failure = failures.get(slot.stub.pack().place());
+        if (failure != null) {
+            throw failure;
         }
     }
 
@@ -113,6 +134,7 @@ final class JoinedBatches {
     /** Throws if a body is lost whose pack does not pass a test. */
     void requireAllExcept(Predicate<PackId> dispensable) throws IOException {
         for (Slot slot : lost()) {
+            requireAnswer(slot);
             if (!dispensable.test(slot.stub.pack())) {
                 throw new IOException(
                         slot.describeLoss()
@@ -125,7 +147,7 @@ final class JoinedBatches {
         }
     }
 
-    /** Returns the batches before the first lost body, and throws if there are none. */
+    /** Returns the batches before the first absent body, and throws if there are none. */
     ByteBuffer beforeLoss() throws IOException {
         int end = lost().isEmpty() ? whole.capacity() : lost().getFirst().index;
         if (end == 0) {

@@ -95,7 +95,8 @@ public final class LossPreview {
                     new PackReader(
                             access.groups().withoutUnreachableNodes(unreachable::add)::read,
                             access.packCache,
-                            access.tasks);
+                            access.tasks,
+                            environment.clock());
         }
     }
 
@@ -150,12 +151,8 @@ public final class LossPreview {
 
     /** After a failure, it skips the rest of that place. */
     private void read(int place, List<CheckedBody> bodies) {
-        try {
-            if (!unchecked.containsKey(place)) {
-                reader.fill(bodies, false);
-            }
-        } catch (IOException e) {
-            unchecked.put(place, Tasks.describe(e));
+        if (!unchecked.containsKey(place)) {
+            reader.fill(bodies).values().forEach(it -> unchecked.put(place, Tasks.describe(it)));
         }
     }
 }

@@ -83,6 +83,7 @@ public final class MonitoredStore implements ObjectStore {
     private final Supplier<String> absence;
     private final Map<Verb, Metrics.Counter> requests = new EnumMap<>(Verb.class);
     private final Metrics.Counter failures;
+    private final RecentLatency latency;
     private final AtomicReference<@Nullable Attachment> running = new AtomicReference<>();
 
     /** Guarded by this. */
@@ -106,6 +107,11 @@ public final class MonitoredStore implements ObjectStore {
         this.failures =
                 metrics.counter(
                         "mortise_remote_failures_total", "Calls of the object store that failed");
+        this.latency = new RecentLatency(clock);
+        metrics.gauge(
+                "mortise_remote_read_seconds",
+                "Recent duration of a read from the object store",
+                () -> readNanos() / 1e9);
     }
 
     /** Sends requests to a plugin's store until the result is closed or another one is attached. */
@@ -223,10 +229,17 @@ public final class MonitoredStore implements ObjectStore {
         Long startNanos = clock.nanoTime();
         pending.add(startNanos);
         return () -> {
+            latency.record(startNanos);
             synchronized (this) {
                 pending.remove(startNanos);
             }
         };
+    }
+
+    /** Returns the duration of the recent reads, or of one in progress that is taking longer. */
+    synchronized long readNanos() {
+        return Math.max(
+                latency.nanos(), pending.isEmpty() ? 0 : clock.nanoTime() - pending.getFirst());
     }
 
     private synchronized void succeeded(Verb verb) {

@@ -30,6 +30,16 @@ public final class PackAdmission {
         }
     }
 
+    /**
+     * The admission of one pack's stubs. Close each part once.
+     *
+     * @param untilSequenced ends when all are sequenced or refused
+     * @param untilAnswered ends when all are committed or refused
+     */
+    public record Admitted(Registration untilSequenced, Registration untilAnswered) {
+        public static final Admitted NO_PACK = new Admitted(() -> {}, () -> {});
+    }
+
     private interface Check {
         void run() throws IOException;
     }
@@ -58,6 +68,18 @@ public final class PackAdmission {
 
     public void useGroups(GroupPacks.Registry registry) {
         groups = registry;
+    }
+
+    /** See {@link GroupPacks.Registry#haveRoom}. */
+    boolean haveGroupsRoom() {
+        GroupPacks.Registry registry = groups;
+        return registry != null && registry.haveRoom();
+    }
+
+    /** See {@link GroupPacks.Registry#sparedBytes}. */
+    public long sparedBytes() {
+        GroupPacks.Registry registry = groups;
+        return registry == null ? 0 : registry.sparedBytes();
     }
 
     /** See {@link GroupPacks.Registry#mayHavePacksBelow}. */
@@ -120,12 +142,12 @@ public final class PackAdmission {
     }
 
     /**
-     * Admits the stubs of one pack. Close the result once, when all are sequenced or refused.
+     * Admits the stubs of one pack.
      *
      * @throws RefusedException with {@code FENCED_EPOCH} if the pack must be put again, and
      *     otherwise if a new proof is needed
      */
-    public synchronized Registration admit(@Nullable Proof proof, PackId pack) {
+    public synchronized Admitted admit(@Nullable Proof proof, PackId pack) {
         packsMayRemain.set(true);
         if (claims.fencing() != null
                 || (pack.isInStore()
@@ -133,16 +155,20 @@ public final class PackAdmission {
                                 || !proof.attachment.equals(access.store().attachment())))) {
             throw unavailable("the active node must confirm the store again");
         }
-        GroupPacks.Registry registry = groups;
-        if (!pack.isInStore() && (registry == null || !registry.admits(pack.place()))) {
-            throw new RefusedException(Reason.FENCED_EPOCH, "the pack's group takes no writes");
-        }
         long epoch = pack.epoch();
         if (hasEnded(epoch)) {
             throw new RefusedException(Reason.FENCED_EPOCH, "the pack's epoch has ended");
         }
+        GroupPacks.Registry registry = groups;
+        Registration inGroup =
+                pack.isInStore() ? () -> {} : registry == null ? null : registry.admit(pack);
+        if (inGroup == null) {
+            throw new RefusedException(
+                    Reason.FENCED_EPOCH,
+                    "the pack's group takes no writes, or the pack is too old");
+        }
         pending.merge(epoch, 1, Integer::sum);
-        return () -> sequenced(epoch);
+        return new Admitted(() -> sequenced(epoch), inGroup);
     }
 
     private synchronized void sequenced(long epoch) {

@@ -43,6 +43,12 @@ final class PackCache {
         add(pack, entry);
     }
 
+    /** Returns true if {@link #find} would return a pack at once. */
+    synchronized boolean has(PackId pack) {
+        Entry entry = entries.get(pack);
+        return entry != null && entry.content.getNow(null) != null;
+    }
+
     /** Returns a pack or null, after waiting for a load in progress. */
     byte @Nullable [] find(PackId pack) {
         Entry entry;

@@ -4,6 +4,7 @@ package io.mortise.kernel.remote;
 
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.PackId;
+import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +13,20 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Reads the bodies of stubs, with one request for those that are close together in a pack.
- * Thread-safe; it blocks.
+ * Reads the bodies of stubs, with one request for those that are close together in a pack. The
+ * store and each journal group have limits of their own, and fail separately. Thread-safe; it
+ * blocks.
  */
 final class PackReader {
-    private static final int MAX_REQUESTS = 32;
-
     /** A gap is read too, unless it exceeds the following body by this much. */
     private static final int GAP_BYTES = 16 << 10;
 
@@ -56,21 +61,85 @@ final class PackReader {
     private final Source source;
     private final PackCache cache;
     private final Tasks tasks;
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
+    private final Clock clock;
+    private final Map<Integer, PlaceLimits> limits = new ConcurrentHashMap<>();
 
-    PackReader(Source source, PackCache cache, Tasks tasks) {
+    PackReader(Source source, PackCache cache, Tasks tasks, Clock clock) {
         this.source = source;
         this.cache = cache;
         this.tasks = tasks;
+        this.clock = clock;
     }
 
     /**
-     * Fills in every body that exists and is intact.
+     * Fills in every body that exists and is intact, for a task that waits for each place.
+     *
+     * @return the failure of each place that does not tell whether it has one of the bodies
+     */
+    Map<Integer, IOException> fill(List<? extends Body> bodies) {
+        return forEachPlace(rangesOf(bodies), ranges -> fillRanges(ranges, false));
+    }
+
+    /**
+     * Like {@link #fill}, for a client. It does not queue for a group that is stalled.
      *
      * @param recent true to read and cache whole packs
-     * @throws IOException if the store or a group does not tell whether it has one of them
      */
-    void fill(List<? extends Body> bodies, boolean recent) throws IOException {
+    Map<Integer, IOException> fillForReader(List<? extends Body> bodies, boolean recent) {
+        List<List<Body>> all = rangesOf(bodies);
+        boolean whole = recent && all.size() <= MAX_RECENT_PACKS;
+        return forEachPlace(
+                all,
+                ranges -> {
+                    PackId pack = packOf(ranges.getFirst());
+                    if (pack.isInStore() || ranges.stream().allMatch(it -> cache.has(packOf(it)))) {
+                        fillRanges(ranges, whole);
+                        return;
+                    }
+                    limitsOf(pack).enter();
+                    try {
+                        fillRanges(ranges, whole);
+                    } finally {
+                        limitsOf(pack).leave();
+                    }
+                });
+    }
+
+    private Map<Integer, IOException> forEachPlace(
+            List<List<Body>> ranges, Tasks.Action<List<List<Body>>> action) {
+        var byPlace = ranges.stream().collect(Collectors.groupingBy(it -> packOf(it).place()));
+        Map<Integer, IOException> failures = new ConcurrentSkipListMap<>();
+        List<Supplier<Boolean>> parts = new ArrayList<>();
+        byPlace.forEach(
+                (place, ofPlace) -> {
+                    Supplier<Boolean> part =
+                            () -> {
+                                try {
+                                    action.run(ofPlace);
+                                } catch (IOException e) {
+                                    failures.put(place, e);
+                                }
+                                return true;
+                            };
+                    parts.add(parts.isEmpty() ? part : tasks.fork(part));
+                });
+        parts.forEach(Supplier::get);
+        return failures;
+    }
+
+    private void fillRanges(List<List<Body>> ranges, boolean whole) throws IOException {
+        tasks.forEach(ranges, PlaceLimits.MAX_REQUESTS, range -> fillRange(range, whole));
+    }
+
+    private PlaceLimits limitsOf(PackId pack) {
+        return limits.computeIfAbsent(pack.place(), place -> new PlaceLimits(place, clock));
+    }
+
+    private static PackId packOf(List<Body> range) {
+        return range.getFirst().stub().pack();
+    }
+
+    private static List<List<Body>> rangesOf(List<? extends Body> bodies) {
         List<List<Body>> ranges = new ArrayList<>();
         for (Body body : bodies.stream().sorted(BY_PLACE).toList()) {
             if (ranges.isEmpty() || !isNear(ranges.getLast().getLast().stub(), body.stub())) {
@@ -78,10 +147,7 @@ final class PackReader {
             }
             ranges.getLast().add(body);
         }
-        tasks.forEach(
-                ranges,
-                MAX_REQUESTS,
-                range -> fillRange(range, recent && ranges.size() <= MAX_RECENT_PACKS));
+        return ranges;
     }
 
     private static boolean isNear(BatchStub last, BatchStub next) {
@@ -90,7 +156,7 @@ final class PackReader {
     }
 
     private void fillRange(List<Body> range, boolean whole) throws IOException {
-        PackId pack = range.getFirst().stub().pack();
+        PackId pack = packOf(range);
         byte[] cached = whole ? loadWhole(range.getFirst().stub()) : cache.find(pack);
         if ((cached != null && fillFrom(range, cached, 0)) || fillFromCopies(range)) {
             return;
@@ -142,6 +208,7 @@ final class PackReader {
 
     private byte[] read(PackId pack, int position, int length, Predicate<byte[]> intact)
             throws IOException {
+        Semaphore requests = limitsOf(pack).requests;
         requests.acquireUninterruptibly();
         try {
             return source.read(pack, position, length, intact);

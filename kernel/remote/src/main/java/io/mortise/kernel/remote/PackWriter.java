@@ -118,7 +118,7 @@ public final class PackWriter {
         }
     }
 
-    public RemoteRoot root(Partition log) {
+    private RemoteRoot root(Partition log) {
         TopicEntry topic = access.metadata().image().topic(log.topic().id());
         return topic == null ? RemoteRoot.NONE : topic.root(log.index());
     }

@@ -44,6 +44,18 @@ final class PartitionTask {
     /** The same margin for the memory of an upload of stubs. */
     private static final int STUB_DIVISOR = 128;
 
+    /** The size of a rewrite doubles while one takes less than this, and halves at twice that. */
+    private static final long QUICK_REWRITE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * The limits of an upload with the bodies of its stubs.
+     *
+     * @param usualBytes what this node could rewrite itself
+     * @param largeBytes what a broker node takes for a partition that is behind. It reads the packs
+     *     and puts the objects of one upload in parallel
+     */
+    record Step(int usualBytes, int largeBytes) {}
+
     private interface Edit {
         RemoteLog.Revision write(RemoteLog remote, long epoch) throws IOException;
     }
@@ -74,6 +86,10 @@ final class PartitionTask {
     private boolean awaitsCompaction;
     private int failures;
     private long retryNanos;
+
+    /** The size for the next rewrite while the partition is behind, or 0. */
+    private long catchUpBytes;
+
     private volatile @Nullable String problem;
     private volatile long caughtUpNanos;
 
@@ -206,11 +222,10 @@ final class PartitionTask {
     /**
      * Applies retention and uploads once. The result never fails.
      *
-     * @param maxWholeBytes the limit of an upload with the bodies of its stubs
      * @param lost null unless the operator has asked to give up lost packs
      */
     CompletableFuture<Boolean> visit(
-            int objectBytes, int maxBytes, int maxWholeBytes, @Nullable LostRecords lost) {
+            int objectBytes, int maxBytes, Step step, @Nullable LostRecords lost) {
         return environment
                 .tasks()
                 .inOrder(
@@ -219,12 +234,7 @@ final class PartitionTask {
                         this::expire,
                         this::follow,
                         this::trim,
-                        () ->
-                                upload(
-                                        objectBytes,
-                                        maxBytes,
-                                        Math.max(maxBytes, maxWholeBytes),
-                                        lost),
+                        () -> upload(objectBytes, maxBytes, step, lost),
                         this::confirm)
                 .handle(
                         (_, failure) -> {
@@ -240,6 +250,7 @@ final class PartitionTask {
             problem = null;
             return;
         }
+        catchUpBytes = 0;
         problem = log + ": " + Tasks.describe(failure);
         retryNanos =
                 environment.clock().nanoTime()
@@ -361,7 +372,7 @@ final class PartitionTask {
     }
 
     private CompletionStage<?> upload(
-            int objectBytes, int maxBytes, int maxWholeBytes, @Nullable LostRecords lost)
+            int objectBytes, int maxBytes, Step step, @Nullable LostRecords lost)
             throws IOException {
         int leaderEpoch = log.leaderEpoch();
         RemoteRoot root = root();
@@ -374,14 +385,36 @@ final class PartitionTask {
                 || (checkDue && uploadBytes(objectBytes) > 2 * maxBytes)) {
             return Tasks.done();
         }
-        TieredLog.Upload range = log.readUpload(root, end, maxBytes, maxWholeBytes);
-        return range.hasStubs()
-                ? rewrite(root, leaderEpoch, range, lost)
-                : replace(root, leaderEpoch, range);
+        int usualBytes = Math.max(maxBytes, step.usualBytes);
+        int wholeBytes =
+                lost != null || step.largeBytes <= usualBytes
+                        ? usualBytes
+                        : Math.clamp(catchUpBytes, usualBytes, step.largeBytes);
+        TieredLog.Upload range = log.readUpload(root, end, maxBytes, wholeBytes);
+        if (!range.hasStubs()) {
+            return replace(root, leaderEpoch, range);
+        }
+        long startNanos = environment.clock().nanoTime();
+        return rewrite(root, leaderEpoch, range, wholeBytes > usualBytes, lost)
+                .thenRun(
+                        () ->
+                                catchUpBytes =
+                                        range.to() < end ? nextSize(wholeBytes, startNanos) : 0);
+    }
+
+    private long nextSize(int bytes, long startNanos) {
+        long nanos = environment.clock().nanoTime() - startNanos;
+        return nanos < QUICK_REWRITE_NANOS
+                ? 2L * bytes
+                : nanos < 2 * QUICK_REWRITE_NANOS ? bytes : bytes / 2;
     }
 
     private CompletionStage<?> rewrite(
-            RemoteRoot base, int leaderEpoch, TieredLog.Upload range, @Nullable LostRecords lost)
+            RemoteRoot base,
+            int leaderEpoch,
+            TieredLog.Upload range,
+            boolean large,
+            @Nullable LostRecords lost)
             throws IOException {
         Claims.Claim claim = claims.requireHeld();
         var rewrite =
@@ -394,7 +427,7 @@ final class PartitionTask {
                         range.from(),
                         range.to(),
                         Unpooled.wrappedBuffer(range.batches()));
-        return rewrites.submit(rewrite, lost)
+        return rewrites.submit(rewrite, large, lost)
                 .thenCompose(
                         result ->
                                 environment

@@ -77,7 +77,7 @@ public final class RemoteAccess implements RemoteLogs {
         this.store = new MonitoredStore(clock, metrics, absence);
         this.tasks = new Tasks(scheduler);
         this.packCache = new PackCache(clock);
-        this.packs = new PackReader(this::readPack, packCache, tasks);
+        this.packs = new PackReader(this::readPack, packCache, tasks, clock);
     }
 
     public MonitoredStore store() {
@@ -175,7 +175,7 @@ public final class RemoteAccess implements RemoteLogs {
     @Override
     public ByteBuffer join(ByteBuf stored, boolean recent) throws IOException {
         var batches = new JoinedBatches(stored);
-        packs.fill(batches.slots, recent);
+        batches.noteFailures(packs.fillForReader(batches.slots, recent));
         return batches.beforeLoss();
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An upload of batches among which are stubs. Any node with the store can make it.
@@ -39,11 +40,12 @@ public record Rewrite(
     static final int PARALLEL = 16;
 
     /** Reads the bodies of several rewrites together. Blocks. */
-    static List<JoinedBatches> join(RemoteAccess access, List<Rewrite> rewrites)
-            throws IOException {
+    static List<JoinedBatches> join(RemoteAccess access, List<Rewrite> rewrites) {
         List<JoinedBatches> joined =
                 rewrites.stream().map(it -> new JoinedBatches(it.batches)).toList();
-        access.packs.fill(joined.stream().flatMap(it -> it.slots.stream()).toList(), false);
+        Map<Integer, IOException> failures =
+                access.packs.fill(joined.stream().flatMap(it -> it.slots.stream()).toList());
+        joined.forEach(it -> it.noteFailures(failures));
         return joined;
     }
 
@@ -51,6 +53,7 @@ public record Rewrite(
     RemoteLog.Revision upload(RemoteAccess access, JoinedBatches joined, @Nullable LostRecords lost)
             throws IOException {
         String folder = StoreKeys.ofPartition(partition.topic(), partition.index());
+        joined.requireAnswers();
         if (!joined.lost().isEmpty()) {
             joined.recover(new UploadedBodies(access, folder));
         }

@@ -50,6 +50,7 @@ public final class Rewrites {
     private record Job(
             Rewrite rewrite,
             int bytes,
+            boolean large,
             @Nullable LostRecords lost,
             CompletableFuture<Result> result) {}
 
@@ -58,12 +59,21 @@ public final class Rewrites {
         final @Nullable Uploader uploader;
 
         final long requestBytes;
+        final int maxRequests;
         int freeRequests;
 
         Node(@Nullable Uploader uploader, long memoryBytes) {
             this.uploader = uploader;
             this.requestBytes = Math.min(memoryBytes, MAX_REQUEST_BYTES);
-            this.freeRequests = Math.clamp(memoryBytes / MAX_REQUEST_BYTES, 1, MAX_REQUESTS);
+            this.maxRequests = Math.clamp(memoryBytes / MAX_REQUEST_BYTES, 1, MAX_REQUESTS);
+            this.freeRequests = maxRequests;
+        }
+
+        /** Returns the number of requests whose memory a job takes. */
+        int requestsFor(Job job) {
+            return uploader == null
+                    ? 1
+                    : Math.clamp(Math.ceilDiv(job.bytes, requestBytes), 1, Integer.MAX_VALUE);
         }
     }
 
@@ -103,11 +113,26 @@ public final class Rewrites {
         nodes.remove(node);
     }
 
-    synchronized CompletionStage<Result> submit(Rewrite rewrite, @Nullable LostRecords lost) {
+    /** Returns the size of an upload that each broker node can make, or 0 if there is none. */
+    synchronized int maxLargeBytes() {
+        return nodes.stream()
+                .mapToInt(it -> Math.toIntExact(it.maxRequests * it.requestBytes))
+                .min()
+                .orElse(0);
+    }
+
+    /**
+     * Queues an upload.
+     *
+     * @param large true if it exceeds this node's memory, so that it fails without a broker node
+     */
+    synchronized CompletionStage<Result> submit(
+            Rewrite rewrite, boolean large, @Nullable LostRecords lost) {
         var job =
                 new Job(
                         rewrite,
                         StoredPrefix.wholeBytesOf(rewrite.batches()),
+                        large,
                         lost,
                         new CompletableFuture<>());
         (lost != null ? forSelf : forAnyNode).add(job);
@@ -131,10 +156,10 @@ public final class Rewrites {
     private boolean start(Node node, Queue<Job> waiting, long shareBytes) {
         while (node.uploader != null
                 && !waiting.isEmpty()
-                && waiting.element().bytes > node.requestBytes) {
+                && node.requestsFor(waiting.element()) > node.maxRequests) {
             forSelf.add(waiting.remove()); // That node has a smaller heap than this one.
         }
-        if (node.freeRequests == 0 || waiting.isEmpty()) {
+        if (waiting.isEmpty() || node.freeRequests < node.requestsFor(waiting.element())) {
             return false;
         }
         List<Job> jobs = new ArrayList<>();
@@ -145,7 +170,7 @@ public final class Rewrites {
         } while (!waiting.isEmpty()
                 && bytes < shareBytes
                 && bytes + waiting.element().bytes <= node.requestBytes);
-        node.freeRequests--;
+        node.freeRequests -= node.requestsFor(jobs.getFirst());
         Uploader uploader = node.uploader;
         scheduler.execute(
                 uploader == null ? () -> runHere(jobs) : () -> delegate(node, uploader, jobs));
@@ -182,12 +207,20 @@ public final class Rewrites {
                                                                 it.rewrite.partition().topic(),
                                                                 it.rewrite.partition().index())));
                             }
-                            ended(node, failure == null ? List.of() : jobs);
+                            ended(node, jobs, failure != null);
                         },
                         scheduler::execute);
     }
 
-    private void runHere(List<Job> jobs) {
+    private void runHere(List<Job> all) {
+        all.stream()
+                .filter(Job::large)
+                .forEach(
+                        it ->
+                                it.result.completeExceptionally(
+                                        new IOException(
+                                                "a broker node has not completed an upload")));
+        List<Job> jobs = all.stream().filter(it -> !it.large).toList();
         try {
             List<JoinedBatches> joined =
                     Rewrite.join(access, jobs.stream().map(Job::rewrite).toList());
@@ -198,7 +231,7 @@ public final class Rewrites {
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             jobs.forEach(it -> it.result.completeExceptionally(e));
         }
-        ended(self, List.of());
+        ended(self, all, false);
     }
 
     private void write(Job job, JoinedBatches joined) {
@@ -217,9 +250,11 @@ public final class Rewrites {
         }
     }
 
-    private synchronized void ended(Node node, List<Job> failed) {
-        node.freeRequests++;
-        forSelf.addAll(failed);
+    private synchronized void ended(Node node, List<Job> jobs, boolean repeat) {
+        node.freeRequests += node.requestsFor(jobs.getFirst());
+        if (repeat) {
+            forSelf.addAll(jobs);
+        }
         if (!gathering) {
             dispatch();
         }

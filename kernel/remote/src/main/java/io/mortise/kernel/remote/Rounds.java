@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.partition.settings.WritePath;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -45,7 +47,7 @@ final class Rounds {
     private volatile Map<TieredLog, PartitionTask> partitions = Map.of();
     private volatile @Nullable String unshared;
     private volatile @Nullable LostRecords lost;
-    private volatile boolean rewritesBehind;
+    private volatile Set<WritePath> rewritesBehind = Set.of();
     private int objectBytes = Integer.MAX_VALUE;
     private MonitoredStore.@Nullable Attachment attachment;
     private long nextCheckNanos;
@@ -95,11 +97,11 @@ final class Rounds {
     }
 
     /**
-     * Returns true if uploads of stubs that succeed have been due for more than a cycle.
+     * Returns true if uploads of a path's stubs that succeed have been due for more than a cycle.
      * Thread-safe.
      */
-    boolean areRewritesBehind() {
-        return rewritesBehind;
+    boolean areRewritesBehind(WritePath path) {
+        return rewritesBehind.contains(path);
     }
 
     void requestFlush() {
@@ -153,11 +155,13 @@ final class Rounds {
         worked = !visits.waiting.isEmpty();
         rewritesBehind =
                 visits.waiting.stream()
-                        .anyMatch(
+                        .filter(
                                 it ->
                                         it.isRewriteDue(objectBytes)
                                                 && now - it.caughtUpNanos()
-                                                        > environment.cycleNanos());
+                                                        > environment.cycleNanos())
+                        .map(it -> it.log.info().tierSettings().writePath())
+                        .collect(Collectors.toSet());
         flushDue = false;
         partitions = current;
         return environment
@@ -175,7 +179,7 @@ final class Rounds {
     private final class Visits {
         final Deque<PartitionTask> waiting = new ArrayDeque<>();
         private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
-        private final int maxWholeBytes;
+        private final PartitionTask.Step step;
         private int running;
         private long bytes;
 
@@ -189,11 +193,14 @@ final class Rounds {
                     .sorted(Comparator.comparing(PartitionTask::key, Rewrite.PACK_ORDER))
                     .forEach(waiting::add);
             // Many partitions upload about one object each, so that one request has several.
-            this.maxWholeBytes =
-                    Math.clamp(
-                            objectBytes + objectBytes / 4L,
-                            environment.uploadBytes() / Math.max(1, withStubs.size()),
-                            environment.uploadBytes());
+            int partitions = Math.max(1, withStubs.size());
+            this.step =
+                    new PartitionTask.Step(
+                            Math.clamp(
+                                    objectBytes + objectBytes / 4L,
+                                    environment.uploadBytes() / partitions,
+                                    environment.uploadBytes()),
+                            rewrites.maxLargeBytes() / partitions);
         }
 
         synchronized CompletionStage<?> startMore() {
@@ -208,7 +215,7 @@ final class Rounds {
                 bytes += needed;
                 var _ =
                         waiting.removeFirst()
-                                .visit(objectBytes, needed, maxWholeBytes, lost)
+                                .visit(objectBytes, needed, step, lost)
                                 .thenRunAsync(
                                         () -> ended(weight, needed),
                                         environment.scheduler()::execute)

@@ -4,6 +4,7 @@
 package io.mortise.kernel.remote;
 
 import io.mortise.kernel.metadata.RemoteClaims;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.Clock;
 
@@ -12,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,8 @@ public final class StoreMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(StoreMonitor.class);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long ALARM_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long SLOW_READ_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The state in the API, with the reason why something does not proceed. */
     public record Condition(String state, @Nullable String reason, List<String> warnings) {}
@@ -116,19 +120,40 @@ public final class StoreMonitor {
         MonitoredStore.Outage outage = access.store().outage();
         String problem = service.problem();
         if (outage != null) {
-            return new Condition("unavailable", outage.reason(), service.warnings());
+            return new Condition("unavailable", outage.reason(), warnings(service));
         }
         if (fenced() != null) {
-            return new Condition("fenced", fenced(), service.warnings());
+            return new Condition("fenced", fenced(), warnings(service));
         }
         if (service.claims().firstEpoch() == Long.MAX_VALUE) {
             return new Condition(
                     "unavailable",
                     Objects.requireNonNullElse(problem, "the store is not claimed yet"),
-                    service.warnings());
+                    warnings(service));
         }
         String fault = access.readFault();
-        return new Condition("ready", fault == null ? problem : fault, service.warnings());
+        return new Condition("ready", fault == null ? problem : fault, warnings(service));
+    }
+
+    private List<String> warnings(TierService service) {
+        List<String> warnings = new ArrayList<>(service.warnings());
+        long readNanos = access.store().readNanos();
+        if (readNanos >= SLOW_READ_NANOS) {
+            warnings.add(
+                    "a read from the store takes %d s. That delays uploads, readers of uploaded records, and topics with write.path=store"
+                            .formatted(TimeUnit.NANOSECONDS.toSeconds(readNanos)));
+        }
+        if (service.slows(WritePath.STORE)) {
+            warnings.add(
+                    "the rewriting is a cycle behind, so producers of topics with write.path=store"
+                            + " are slowed");
+        }
+        if (service.slows(WritePath.JOURNAL)) {
+            warnings.add(
+                    "the rewriting is a cycle behind and all journal groups are half full, so"
+                            + " producers of topics with write.path=journal are slowed");
+        }
+        return warnings;
     }
 
     /** Returns the message of the alarm {@code remote-unavailable}, or null. */

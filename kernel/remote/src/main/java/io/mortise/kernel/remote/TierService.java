@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -163,9 +164,19 @@ public final class TierService implements AutoCloseable {
         return rewrites;
     }
 
-    /** Returns true if broker nodes write packs faster than those are rewritten. */
-    public boolean areRewritesBehind() {
-        return rounds.areRewritesBehind();
+    /**
+     * Returns true if broker nodes must slow the producers of a path, because its packs are written
+     * faster than they are rewritten. Journal groups buffer the difference while they have room.
+     */
+    public boolean slows(WritePath path) {
+        return rounds.areRewritesBehind(path)
+                && (path == WritePath.STORE
+                        || (path == WritePath.JOURNAL && !admission.haveGroupsRoom()));
+    }
+
+    /** Returns true after a start of all members, until it has begun its grace period. */
+    public boolean isGraceDue() {
+        return claims.isGraceDue();
     }
 
     private void requireReady() {

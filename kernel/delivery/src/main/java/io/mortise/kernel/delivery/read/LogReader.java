@@ -48,8 +48,8 @@ public final class LogReader {
     private static final int LARGE_BYTES = 2 << 20;
 
     /**
-     * The maximum number of concurrent reads. Each read holds a buffer, and thousands of queues or
-     * sessions can start reading at the same time.
+     * The maximum number of concurrent reads from one {@link ReadSource}. Each read holds a buffer,
+     * and thousands of queues or sessions can start reading at the same time.
      */
     private static final int MAX_ACTIVE_READS = 32;
 
@@ -60,10 +60,9 @@ public final class LogReader {
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
-    private final Slots localReads = new Slots();
-
-    /** An object store that does not answer must not delay the reads from disks. */
-    private final Slots remoteReads = new Slots();
+    private final Slots diskReads = new Slots();
+    private final Slots storeReads = new Slots();
+    private final Slots groupReads = new Slots();
 
     private boolean keepsStubs;
 
@@ -146,7 +145,12 @@ public final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        Slots slots = partition.mayReadRemotely(offset) ? remoteReads : localReads;
+        Slots slots =
+                switch (ReadSource.of(partition, offset)) {
+                    case DISK -> diskReads;
+                    case STORE -> storeReads;
+                    case GROUPS -> groupReads;
+                };
         ReadCallback thenNext =
                 (batches, refusal) -> {
                     slots.release();

@@ -3,7 +3,8 @@
 /**
  * Cursors that read one partition in commit order, from memory or from the storage engine.
  *
- * <p>Imports {@code delivery.append}, {@code delivery.message}, {@code record} and {@code runtime}.
+ * <p>Imports {@code delivery.append}, {@code delivery.message}, {@code partition.settings}, {@code
+ * record} and {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.delivery.read;

@@ -7,9 +7,12 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.RemoteStorageConfig;
+import io.mortise.kernel.metadata.BackupGaps;
+import io.mortise.kernel.metadata.PackEpochs;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.remote.RemoteAccess;
 import io.mortise.kernel.remote.StoreMonitor;
 import io.mortise.kernel.remote.TierEnvironment;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +48,7 @@ final class ActiveTier implements TierEnvironment.Owner {
     private final RemoteStorageConfig config;
 
     private volatile @Nullable Long lastBackupMillis;
+    private volatile BackupGaps gaps = BackupGaps.NONE;
 
     ActiveTier(ActiveNode node, RemoteStorage remote) {
         this.node = node;
@@ -53,7 +59,7 @@ final class ActiveTier implements TierEnvironment.Owner {
     /** Returns the running tasks, or null if the broker has no object store. */
     @Nullable TierService start(AdminRouter router) {
         if (!remote.isInUse() && packedBytes() == 0) {
-            RemoteRoutes.add(router, node.topics(), null, Map::of);
+            RemoteRoutes.add(router, node.topics(), null, Map::of, () -> null);
             return null;
         }
         PluginEnvironment environment = node.core().environment();
@@ -87,7 +93,25 @@ final class ActiveTier implements TierEnvironment.Owner {
                 "mortise_remote_packed_bytes",
                 "Size of the records that are read from packs",
                 this::packedBytes);
-        RemoteRoutes.add(router, node.topics(), service, () -> status(service));
+        metrics.gauge(
+                "mortise_remote_backup_omitted_records",
+                "Records in packs that the last backup in the object store lacks",
+                () -> gaps.records());
+        for (WritePath path : List.of(WritePath.STORE, WritePath.JOURNAL)) {
+            metrics.gauge(
+                    "mortise_remote_producers_slowed",
+                    "1 while the producers of a write path are slowed because the rewriting is"
+                            + " behind",
+                    () -> service.slows(path) ? 1 : 0,
+                    "path",
+                    path.name().toLowerCase(Locale.ROOT));
+        }
+        RemoteRoutes.add(
+                router,
+                node.topics(),
+                service,
+                () -> status(service),
+                () -> gapWarnings().findFirst().orElse(null));
         return node.core().closings().add(service, TierService::close);
     }
 
@@ -97,6 +121,19 @@ final class ActiveTier implements TierEnvironment.Owner {
 
     private long uploadLagBytes() {
         return node.logs().tieredLogs().stream().mapToLong(TieredLog::uploadLagBytes).sum();
+    }
+
+    private Stream<String> gapWarnings() {
+        BackupGaps last = gaps;
+        return last.records() == 0
+                ? Stream.empty()
+                : Stream.concat(
+                        Stream.of(
+                                "the last backup lacks %d records; 'mortise backup verify --remote' names them all"
+                                        .formatted(last.records())),
+                        last.ranges().stream()
+                                .limit(MAX_TOPIC_WARNINGS)
+                                .map(it -> "not in the backup: " + it));
     }
 
     private Object status(TierService service) {
@@ -111,12 +148,22 @@ final class ActiveTier implements TierEnvironment.Owner {
                         .filter(Objects::nonNull)
                         .sorted()
                         .limit(MAX_TOPIC_WARNINGS);
-        status.put("warnings", Stream.concat(condition.warnings().stream(), ofTopics).toList());
+        status.put(
+                "warnings",
+                Stream.of(condition.warnings().stream(), gapWarnings(), ofTopics)
+                        .flatMap(it -> it)
+                        .toList());
         status.put("remoteBytes", remote.access().storedBytes());
         status.put("packedBytes", packedBytes());
         status.put("uploadLagBytes", uploadLagBytes());
         status.put("lastBackupTimestamp", lastBackupMillis);
         status.put("graceEndTimestamp", service.graceEndMillis());
+        status.put("sparedBytes", service.packAdmission().sparedBytes());
+        status.put(
+                "sparedEndTimestamp",
+                PackEpochs.sparedEndMillis(
+                        node.core().environment().metadata().image(),
+                        node.core().environment().clock().wallMillis()));
         return status;
     }
 
@@ -146,6 +193,9 @@ final class ActiveTier implements TierEnvironment.Owner {
         if (!config.backups()) {
             return 0;
         }
+        if (gaps.records() > 0) {
+            return node.core().environment().clock().nanoTime(); // The next one may be complete.
+        }
         long offsets = 0;
         for (BrokerTopic topic : node.topics().all()) {
             for (int i = 0; i < topic.partitionCount(); i++) {
@@ -160,11 +210,12 @@ final class ActiveTier implements TierEnvironment.Owner {
     public CompletionStage<?> backUp(long epoch) throws IOException {
         if (config.backups()) {
             BackupSource now = node.backups().now();
-            new RemoteBackups(
-                            remote.access().store(),
-                            DiskFileLayer.ownerOnly(
-                                    node.core().files().below("remote-backup").root()))
-                    .upload(now, epoch, node.core().environment().random().nextLong());
+            gaps =
+                    new RemoteBackups(
+                                    remote.access().store(),
+                                    DiskFileLayer.ownerOnly(
+                                            node.core().files().below("remote-backup").root()))
+                            .upload(now, epoch, node.core().environment().random().nextLong());
             lastBackupMillis = now.about().createdMillis();
         }
         return CompletableFuture.completedFuture(true);

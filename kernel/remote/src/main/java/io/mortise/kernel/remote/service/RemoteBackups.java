@@ -8,6 +8,7 @@ import io.mortise.kernel.backup.BackupRun;
 import io.mortise.kernel.backup.BackupScan;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.backup.BackupSummary;
+import io.mortise.kernel.metadata.BackupGaps;
 import io.mortise.kernel.remote.StoreKeys;
 import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.runtime.FileLayer;
@@ -32,14 +33,16 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBackups.class);
     private static final int PART_BYTES = 8 << 20;
 
-    /** Writes, verifies and uploads a backup. */
-    void upload(BackupSource source, long epoch, long token) throws IOException {
+    /** Writes, verifies and uploads a backup. Returns the records that it lacks. */
+    BackupGaps upload(BackupSource source, long epoch, long token) throws IOException {
         for (String abandoned : scratch.list("")) {
             scratch.delete(abandoned);
         }
         String name = HexFormat.of().toHexDigits(token);
         String completion = StoreKeys.ofBackupCompletion(epoch, token);
-        long size = BackupRun.create(source, scratch, name, BackupRun.Scope.FOR_STORE).bytes();
+        BackupRun.Result made =
+                BackupRun.createWithGaps(source, scratch, name, BackupRun.Scope.FOR_STORE);
+        long size = made.bytes();
         try (StorageFile file = scratch.open(name, OpenMode.WRITE)) {
             BackupScan.verify(scratch, name);
             ByteBuffer part = ByteBuffer.allocate(Math.clamp(size, 1, PART_BYTES));
@@ -48,6 +51,7 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
             }
             store.put(completion, ByteBuffer.allocate(Long.BYTES).putLong(0, size));
             shrink(file);
+            return made.gaps();
         } finally {
             scratch.delete(name);
         }

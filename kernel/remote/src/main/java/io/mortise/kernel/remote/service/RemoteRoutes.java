@@ -33,12 +33,14 @@ final class RemoteRoutes {
      * Adds the routes.
      *
      * @param service null if the broker has no object store
+     * @param backupGaps describes what the last backup lacks, or returns null
      */
     static void add(
             AdminRouter router,
             BrokerTopics topics,
             @Nullable TierService service,
-            Supplier<Object> status) {
+            Supplier<Object> status,
+            Supplier<@Nullable String> backupGaps) {
         router.route(
                 "GET",
                 "/remote",
@@ -54,7 +56,7 @@ final class RemoteRoutes {
                 "POST",
                 "/remote/sync",
                 Right.toBroker(Operation.ALTER),
-                call -> sync(require(service), router, call));
+                call -> sync(require(service), router, call, backupGaps));
         router.route(
                 "POST",
                 "/remote/check",
@@ -89,7 +91,11 @@ final class RemoteRoutes {
         return row;
     }
 
-    private static Object sync(TierService service, AdminRouter router, AdminCall call) {
+    private static Object sync(
+            TierService service,
+            AdminRouter router,
+            AdminCall call,
+            Supplier<@Nullable String> backupGaps) {
         AdminCall.Query query = call.query("takeOver", "skipLost");
         var lost = new LostRecords();
         Map<String, Object> answer = new LinkedHashMap<>();
@@ -123,7 +129,8 @@ final class RemoteRoutes {
             answer.put("lostRecords", lost.count());
             answer.put("lost", lost.ranges());
         }
-        String warning = service.newerObjects();
+        String newer = service.newerObjects();
+        String warning = newer == null ? backupGaps.get() : newer;
         if (warning != null) {
             answer.put("warning", warning);
         }

@@ -27,10 +27,11 @@ public final class S3FaultProxy implements AutoCloseable {
     private static final Pattern LENGTH = Pattern.compile("(?im)^content-length: *(\\d+)");
 
     private final ServerSocket server = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
-    private final int target;
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger bodiesToChange = new AtomicInteger();
+    private volatile int target;
+    private volatile @Nullable String changedFor;
     private volatile int delayMillis;
     private volatile String cannedFor = "";
     private volatile int faultInterval = Integer.MAX_VALUE;
@@ -77,7 +78,20 @@ public final class S3FaultProxy implements AutoCloseable {
         bodiesToChange.set(count);
     }
 
+    /**
+     * Flips a bit in each answer to a request whose head contains a text, until {@link #forward}.
+     */
+    public void changeAnswersIf(String text) {
+        changedFor = text;
+    }
+
+    /** Sends the later requests to another server on loopback. */
+    public void redirect(int port) {
+        target = port;
+    }
+
     public void forward() {
+        changedFor = null;
         canned = null;
     }
 
@@ -136,7 +150,12 @@ public final class S3FaultProxy implements AutoCloseable {
                                         .replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n")
                                         .getBytes(ISO_8859_1));
                 upstream.getOutputStream().write(body);
-                if (fault < 0) {
+                String changed = changedFor;
+                if (changed != null && head.contains(changed)) {
+                    byte[] answer = upstream.getInputStream().readAllBytes();
+                    answer[answer.length - 1] ^= 1;
+                    client.getOutputStream().write(answer);
+                } else if (fault < 0) {
                     byte[] piece = new byte[128 << 10];
                     for (int read; (read = upstream.getInputStream().read(piece)) > 0; ) {
                         client.getOutputStream().write(piece, 0, read);

@@ -209,10 +209,17 @@ final class FetchOperation {
         long offset = slot.readOffset();
         FetchedBatches cached = log.readCached(offset, Math.max(1, maxBytes), sees);
         if (cached != null) {
-            // A broker node caches what it has read, and the unused result would hold back further
+            long cachedEnd = cached.nextOffset();
+            // A broker node caches what it has read, and the unused results would hold back further
             // reads.
-            connection.coldFetches().cancel(log, offset, sees);
+            connection.coldFetches().cancel(log, offset, cachedEnd, sees);
             take(slot, cached);
+            if (bytes < request.message().minBytes()
+                    && cachedEnd < slot.end(log)
+                    && log.mayReadRemotely(cachedEnd)) {
+                // If the result does not extend the cached batches, the next fetch takes it.
+                settled |= !startCold(log, cachedEnd, maxBytes);
+            }
             return true;
         }
         if (log.mayReadRemotely(offset)) {
@@ -254,15 +261,21 @@ final class FetchOperation {
             settled |= bytes > bytesBefore; // Waiting for more would drop them.
         } else {
             awaitsCold = cold.isWorthWaiting();
-            cold.start(
-                    log,
-                    slot.readOffset(),
-                    Math.max(1, maxBytes),
-                    sees,
-                    connection.loop(),
-                    connection.memory(),
-                    this::onColdRead);
+            var _ = startCold(log, slot.readOffset(), maxBytes);
         }
+    }
+
+    private boolean startCold(Partition log, long offset, int maxBytes) {
+        return connection
+                .coldFetches()
+                .start(
+                        log,
+                        offset,
+                        Math.max(1, maxBytes),
+                        sees,
+                        connection.loop(),
+                        connection.memory(),
+                        this::onColdRead);
     }
 
     private void onColdRead() {

@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
@@ -14,6 +16,7 @@ import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +27,9 @@ import java.util.concurrent.TimeUnit;
  * the connection's event loop.
  */
 public final class ColdFetches {
+    /** Uploaded and packed records count separately, because a journal group needs no store. */
     private static final int MAX_READS = 16;
+
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int MAX_READ_BYTES = 8 << 20;
 
@@ -40,6 +45,7 @@ public final class ColdFetches {
     private record Position(Partition log, long offset, Visibility sees) {}
 
     private static final class Read {
+        final boolean uploaded;
         Registration memory;
         Runnable onDone;
         @Nullable FetchedBatches batches;
@@ -48,7 +54,8 @@ public final class ColdFetches {
         /** Null until the read has completed. */
         @Nullable Future<?> expiry;
 
-        Read(Registration memory, Runnable onDone) {
+        Read(boolean uploaded, Registration memory, Runnable onDone) {
+            this.uploaded = uploaded;
             this.memory = memory;
             this.onDone = onDone;
         }
@@ -112,11 +119,15 @@ public final class ColdFetches {
         return true;
     }
 
-    /** Drops a read or its result, if there is one. */
-    public void cancel(Partition log, long offset, Visibility sees) {
-        Read read = reads.isEmpty() ? null : reads.remove(new Position(log, offset, sees));
-        if (read != null) {
-            read.discard();
+    /** Drops the reads and the results from one offset up to another (exclusive). */
+    public void cancel(Partition log, long from, long to, Visibility sees) {
+        if (reads.isEmpty()) {
+            return;
+        }
+        for (Position it : List.copyOf(reads.keySet())) {
+            if (it.log.equals(log) && it.sees == sees && it.offset >= from && it.offset < to) {
+                requireNonNull(reads.remove(it)).discard();
+            }
         }
     }
 
@@ -125,8 +136,9 @@ public final class ColdFetches {
      * exhausted.
      *
      * @param onDone runs on the event loop when {@link #take} has the result
+     * @return true if the read is now in progress
      */
-    public void start(
+    public boolean start(
             Partition log,
             long offset,
             int maxBytes,
@@ -138,21 +150,23 @@ public final class ColdFetches {
         Read running = reads.get(position);
         if (running != null) {
             running.onDone = onDone;
-            return;
+            return running.expiry == null;
         }
         long room = memory.responseRoom();
         int readBytes =
                 Math.min(maxBytes, Math.clamp(room / (2 * MAX_READS), BLOCK_BYTES, MAX_READ_BYTES));
         int charged = Math.max(readBytes, expectedBytes);
+        boolean uploaded = offset < log.localStartOffset();
+        long others = reads.values().stream().filter(it -> it.uploaded == uploaded).count();
         boolean admitted =
-                reads.isEmpty()
+                others == 0
                         ? room > 0 || charged <= ASSURED_BYTES
-                        : reads.size() < MAX_READS
+                        : others < MAX_READS
                                 && room >= (long) MAX_READS * BLOCK_BYTES + 2L * charged;
         if (!admitted) {
-            return;
+            return false;
         }
-        var read = new Read(memory.chargeResponse(charged), onDone);
+        var read = new Read(uploaded, memory.chargeResponse(charged), onDone);
         reads.put(position, read);
         log.read(
                 offset,
@@ -185,6 +199,7 @@ public final class ColdFetches {
                     }
                     loop.execute(() -> read.onDone.run());
                 });
+        return true;
     }
 
     /**

@@ -3,7 +3,6 @@
 
 package io.mortise.tests.cluster;
 
-import org.junit.jupiter.api.RepeatedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.cluster.PacedProducer.Acknowledgement;
@@ -11,6 +10,7 @@ import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
 
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -270,7 +270,8 @@ class JournalLoadTest {
     }
 
     private static PacedProducer flood(ClusterProcesses cluster) {
-        return new PacedProducer(cluster.kafkaBootstrap(), Map.of(), "journal", RECORD_BYTES, 1_500);
+        return new PacedProducer(
+                cluster.kafkaBootstrap(), Map.of(), "journal", RECORD_BYTES, 1_500);
     }
 
     /** Measures two cycles, after one in which the rate settles. */

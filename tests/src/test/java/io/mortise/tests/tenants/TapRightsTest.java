@@ -237,7 +237,7 @@ class TapRightsTest extends TenantFixture {
                         .doesNotContain("to the exchange", "to the stream", "to amq.direct");
                 assertThat(drain(reader, "own"))
                         .containsExactlyInAnyOrder("by an ordinary binding", "to the queue itself");
-                // Without the binding, its messages could not be told from the others.
+                // The binding identifies the denied messages, so it cannot be removed.
                 assertThatThrownBy(
                                 () ->
                                         reader.createChannel()

@@ -4,6 +4,7 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.backup.BackupRun;
 import io.mortise.kernel.backup.BackupSource;
+import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -78,10 +79,21 @@ public final class BackupRoutes {
             DiskFileLayer target = DiskFileLayer.ownerOnly(folder);
             made =
                     skipUnavailable
-                            ? BackupRun.createWithGaps(now, target, name, scope)
+                            ? BackupRun.createWithGaps(now, target, name, scope, null)
                             : BackupRun.create(now, target, name, scope);
         } catch (NotDirectoryException absent) {
             throw AdminCall.invalid("'file': there is no directory " + folder);
+        } catch (RefusedException refused) {
+            if (skipUnavailable
+                    || refused.refusal().reason() != Reason.REMOTE_UNAVAILABLE
+                    || JournalGroup.present(now.metadata().image()).isEmpty()) {
+                throw refused;
+            }
+            throw new RefusedException(
+                    Reason.REMOTE_UNAVAILABLE,
+                    refused.refusal().message()
+                            + ". If 'mortise cluster status' shows an unavailable journal group,"
+                            + " --skip-unavailable omits its records");
         }
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("file", file.toString());

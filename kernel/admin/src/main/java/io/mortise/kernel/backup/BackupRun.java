@@ -100,9 +100,10 @@ public final class BackupRun {
     /** A log, its root, and the offset up to which it is copied, which is taken after the root. */
     private record Cut(BrokerTopic topic, int partition, RemoteRoot root, long end) {}
 
-    private BackupRun(BackupSource source, FileLayer target, Scope scope, boolean allowsGaps) {
+    private BackupRun(
+            BackupSource source, FileLayer target, Scope scope, @Nullable PackedRecords packed) {
         this.scope = scope;
-        this.packed = allowsGaps ? new PackedRecords(scope == Scope.FOR_STORE) : null;
+        this.packed = packed;
         this.source = source;
         this.target = target;
     }
@@ -114,15 +115,24 @@ public final class BackupRun {
      * @throws RefusedException if the backup fails; no file is left behind
      */
     public static Result create(BackupSource source, FileLayer target, String name, Scope scope) {
-        return new BackupRun(source, target, scope, false).create(name);
+        return new BackupRun(source, target, scope, null).create(name);
     }
 
     /**
      * Like {@link #create}, but omits and names the records that {@link PackedRecords} rules out.
      */
     public static Result createWithGaps(
-            BackupSource source, FileLayer target, String name, Scope scope) {
-        return new BackupRun(source, target, scope, true).create(name);
+            BackupSource source,
+            FileLayer target,
+            String name,
+            Scope scope,
+            @Nullable PreviousBackup previous) {
+        return new BackupRun(
+                        source,
+                        target,
+                        scope,
+                        new PackedRecords(scope == Scope.FOR_STORE, previous))
+                .create(name);
     }
 
     private BackupGaps gaps() {

@@ -215,6 +215,12 @@ public final class BackupScan {
         }
         count(payload);
         batchBytes += payload.remaining();
+        if (payload.hasRemaining()) {
+            visitor.batchesAt(
+                    BatchFormat.baseOffset(bytes, 0),
+                    position + BackupFormat.FRAME_HEADER_BYTES,
+                    payload.remaining());
+        }
         visitor.batches(payload);
     }
 

@@ -23,6 +23,9 @@ public interface BackupVisitor {
      */
     default void batches(ByteBuffer batches) throws IOException {}
 
+    /** Called before {@link #batches}, with their first offset and their place in the file. */
+    default void batchesAt(long baseOffset, long position, int length) {}
+
     /** Called at the end of the current log. */
     default void logEnd() throws IOException {}
 

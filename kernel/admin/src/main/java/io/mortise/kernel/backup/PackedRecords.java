@@ -23,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Decides which records in packs a backup omits, and keeps account of them. An omitted batch keeps
@@ -38,14 +40,43 @@ final class PackedRecords {
     private static final int STUB_BYTES = 64 << 10;
     private static final int MAX_RANGES = 1_000;
 
-    /** Omitted records with one cause, between two offsets (inclusive). */
-    private record Gap(long first, long last, long records) {
-        Gap and(Gap later) {
-            return new Gap(first, later.last, records + later.records);
+    private static final int MAX_RUNS = 10;
+    private static final String BEHIND = "their upload is behind";
+
+    /** The omitted records of one log that have the same cause. */
+    private static final class Gap {
+        /** The first runs of consecutive offsets, from their first to their last. */
+        private final TreeMap<Long, Long> runs = new TreeMap<>();
+
+        private long last = -1;
+        private long records;
+
+        void add(long from, long to, int count) {
+            Map.Entry<Long, Long> run = runs.lastEntry();
+            if (run != null && run.getValue() == from - 1) {
+                runs.put(run.getKey(), to);
+            } else if (runs.size() < MAX_RUNS) {
+                runs.put(from, to);
+            }
+            last = to;
+            records += count;
+        }
+
+        String offsets() {
+            return runs.entrySet().stream()
+                            .map(
+                                    it ->
+                                            it.getKey()
+                                                    + (it.getKey().equals(it.getValue())
+                                                            ? ""
+                                                            : " to " + it.getValue()))
+                            .collect(Collectors.joining(", "))
+                    + (runs.lastEntry().getValue() == last ? "" : " and some more up to " + last);
         }
     }
 
     private final boolean forStore;
+    private final @Nullable PreviousBackup previous;
     private final Set<Integer> unreadableGroups = new HashSet<>();
     private final List<String> ranges = new ArrayList<>();
     private long omittedRecords;
@@ -56,8 +87,10 @@ final class PackedRecords {
      * Prepares to omit the records of journal groups that cannot be read.
      *
      * @param forStore true to limit the packed bytes too
+     * @param previous the backup that this one replaces, whose records it keeps
      */
-    PackedRecords(boolean forStore) {
+    PackedRecords(boolean forStore, @Nullable PreviousBackup previous) {
+        this.previous = previous;
         this.forStore = forStore;
     }
 
@@ -101,7 +134,9 @@ final class PackedRecords {
                 return stored;
             }
             ByteBuf batches = Unpooled.wrappedBuffer(stored.bytes());
-            return whyOmitted(batches, 0) == null ? join(offset, batches, maxBytes) : omit(batches);
+            return whyOmitted(batches, 0) == null
+                    ? join(offset, batches, maxBytes)
+                    : omit(batches, maxBytes);
         }
 
         private @Nullable String whyOmitted(ByteBuf batches, int at) {
@@ -115,9 +150,7 @@ final class PackedRecords {
             if (unreadableGroups.contains(place)) {
                 return "journal group " + place + " cannot be read";
             }
-            return forStore && copiedBytes >= MAX_STORE_BACKUP_BYTES
-                    ? "their upload is behind"
-                    : null;
+            return forStore && copiedBytes >= MAX_STORE_BACKUP_BYTES ? BEHIND : null;
         }
 
         /** Reads the leading batches that are not omitted. */
@@ -151,25 +184,36 @@ final class PackedRecords {
             return read;
         }
 
-        /** Returns empty batches for the leading stubs that are omitted. */
-        private RetryingPartition.Read omit(ByteBuf batches) {
-            ByteBuf empty = Unpooled.buffer();
+        /** Replaces the leading stubs that are not joined. */
+        private RetryingPartition.Read omit(ByteBuf batches, int maxBytes) throws IOException {
+            ByteBuf result = Unpooled.buffer();
             int count = 0;
             long next = 0;
             String why;
             for (int at = 0;
-                    at < batches.writerIndex() && (why = whyOmitted(batches, at)) != null;
+                    at < batches.writerIndex()
+                            && result.writerIndex() < maxBytes
+                            && (why = whyOmitted(batches, at)) != null;
                     at += BatchFormat.sizeBytes(batches, at)) {
                 BatchStub stub = BatchStub.read(batches, at);
-                empty.writeBytes(stub.withoutRecords(batches, at));
-                count++;
+                long base = BatchFormat.baseOffset(batches, at);
                 next = BatchFormat.nextOffset(batches, at);
-                gapsByCause.merge(
-                        why,
-                        new Gap(BatchFormat.baseOffset(batches, at), next - 1, stub.recordCount()),
-                        Gap::and);
+                count++;
+                ByteBuf kept =
+                        previous == null || why.equals(BEHIND)
+                                ? null
+                                : previous.find(partition.led().logId(), base, stub);
+                if (kept == null) {
+                    result.writeBytes(stub.withoutRecords(batches, at));
+                    gapsByCause
+                            .computeIfAbsent(why, _ -> new Gap())
+                            .add(base, next - 1, stub.recordCount());
+                } else {
+                    result.writeBytes(kept);
+                    copiedBytes += kept.capacity();
+                }
             }
-            return new RetryingPartition.Read(empty.nioBuffer(), count, next);
+            return new RetryingPartition.Read(result.nioBuffer(), count, next);
         }
 
         /** Adds the omitted records to the backup's gaps, once the log is copied. */
@@ -181,13 +225,12 @@ final class PackedRecords {
                             unlistedRecords += gap.records;
                         } else {
                             ranges.add(
-                                    "%s of tenant '%s': %d records at offsets %d to %d, because %s"
+                                    "%s of tenant '%s': %d records at offsets %s, because %s"
                                             .formatted(
                                                     partition.name(),
                                                     partition.topic().tenant().name(),
                                                     gap.records,
-                                                    gap.first,
-                                                    gap.last,
+                                                    gap.offsets(),
                                                     why));
                         }
                     });

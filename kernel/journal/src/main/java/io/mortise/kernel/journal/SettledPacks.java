@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.journal;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.mortise.spi.RefusedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.NodeJson;
@@ -17,10 +14,13 @@ import io.mortise.kernel.metadata.PackEpochs;
 import io.mortise.kernel.metadata.RemoteGrace;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.runtime.Stages;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -104,12 +104,13 @@ final class SettledPacks {
         Map<Ledger, Long> stored = due.isEmpty() ? Map.of() : marks(metadata.image());
         if (due.entrySet().stream()
                 .anyMatch(it -> it.getValue() > stored.getOrDefault(it.getKey(), 0L))) {
-try {
-            Stages.join(metadata.change(image -> Metadata.Change.of(List.of(with(due, image)))));
-} catch (RefusedException e) {
-// The group needs its orders nevertheless.
-LOG.debug("Cannot commit the settled packs of journal group {}", group, e);
-}
+            try {
+                Stages.join(
+                        metadata.change(image -> Metadata.Change.of(List.of(with(due, image)))));
+            } catch (RefusedException e) {
+                // The group needs its orders nevertheless.
+                LOG.debug("Cannot commit the settled packs of journal group {}", group, e);
+            }
         }
     }
 

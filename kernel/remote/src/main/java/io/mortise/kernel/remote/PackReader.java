@@ -123,7 +123,9 @@ final class PackReader {
                             };
                     parts.add(parts.isEmpty() ? part : tasks.fork(part));
                 });
-        parts.forEach(Supplier::get);
+        for (Supplier<Boolean> part : parts) {
+            var _ = part.get();
+        }
         return failures;
     }
 

@@ -8,6 +8,7 @@ import io.mortise.kernel.backup.BackupRun;
 import io.mortise.kernel.backup.BackupScan;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.backup.BackupSummary;
+import io.mortise.kernel.backup.PreviousBackup;
 import io.mortise.kernel.metadata.BackupGaps;
 import io.mortise.kernel.remote.StoreKeys;
 import io.mortise.spi.objects.ObjectStore;
@@ -31,6 +32,7 @@ import java.util.HexFormat;
  */
 record RemoteBackups(ObjectStore store, FileLayer scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBackups.class);
+    private static final String PREVIOUS = "previous";
     private static final int PART_BYTES = 8 << 20;
 
     /** Writes, verifies and uploads a backup. Returns the records that it lacks. */
@@ -40,8 +42,18 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
         }
         String name = HexFormat.of().toHexDigits(token);
         String completion = StoreKeys.ofBackupCompletion(epoch, token);
-        BackupRun.Result made =
-                BackupRun.createWithGaps(source, scratch, name, BackupRun.Scope.FOR_STORE);
+        BackupRun.Result made;
+        try {
+            made =
+                    BackupRun.createWithGaps(
+                            source,
+                            scratch,
+                            name,
+                            BackupRun.Scope.FOR_STORE,
+                            new PreviousBackup(scratch, PREVIOUS, this::downloadPrevious));
+        } finally {
+            scratch.delete(PREVIOUS);
+        }
         long size = made.bytes();
         try (StorageFile file = scratch.open(name, OpenMode.WRITE)) {
             BackupScan.verify(scratch, name);
@@ -54,6 +66,19 @@ record RemoteBackups(ObjectStore store, FileLayer scratch) {
             return made.gaps();
         } finally {
             scratch.delete(name);
+        }
+    }
+
+    private boolean downloadPrevious() throws IOException {
+        String completion = StoreKeys.newestBackup(store);
+        try {
+            if (completion != null) {
+                download(completion, PREVIOUS);
+            }
+            return completion != null;
+        } catch (BackupException damaged) {
+            LOG.warn("Cannot keep records from the previous backup: {}", damaged.getMessage());
+            return false;
         }
     }
 

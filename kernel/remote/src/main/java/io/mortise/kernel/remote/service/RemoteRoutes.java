@@ -108,14 +108,17 @@ final class RemoteRoutes {
                                             query.flag("skipLost") ? lost : null)
                                     .toCompletableFuture()));
         } catch (RefusedException failed) {
-            throw lost.count() == 0
-                    ? failed
-                    : new RefusedException(
-                            failed.refusal().reason(),
-                            failed.refusal().message()
-                                    + ". "
-                                    + lost.count()
-                                    + " records were given up before; the audit log names them");
+            String gaps = backupGaps.get();
+            throw new RefusedException(
+                    failed.refusal().reason(),
+                    failed.refusal().message()
+                            + (lost.count() == 0
+                                    ? ""
+                                    : ". "
+                                            + lost.count()
+                                            + " records were given up before; the audit log names"
+                                            + " them")
+                            + (gaps == null ? "" : "; " + gaps));
         } finally {
             lost.ranges()
                     .forEach(

@@ -68,6 +68,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -388,8 +389,14 @@ final class ConnectorNode implements AutoCloseable {
     }
 
     ConnectorStatus await(String connector, ConnectorStatus.State state) {
-        Await.until(connector + " is " + state, () -> runtime.status(connector).state() == state);
-        return runtime.status(connector);
+        var seen = new AtomicReference<ConnectorStatus>();
+        Await.until(
+                connector + " is " + state,
+                () -> {
+                    seen.set(runtime.status(connector));
+                    return seen.get().state() == state;
+                });
+        return seen.get();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.node.HostedStorageContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.core.PluginEngine;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -14,7 +15,6 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.storage.StorageContext;
-import io.mortise.spi.storage.StorageEngine;
 import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     public ActivePlugin start(PluginScope scope, StorageEngineProvider provider) throws Exception {
         String id = scope.descriptor().id();
         knownEngines.computeIfAbsent(id, _ -> ConcurrentHashMap.newKeySet()).add(provider.name());
-        var within = new WithinLoader(provider, scope.loader());
+        var within = PluginEngine.provider(provider, scope.loader());
         Registration engine =
                 logs.register(within, directory -> context(scope, provider, directory));
         enginesByPlugin.computeIfAbsent(id, plugin -> new ArrayList<>()).add(provider.name());
@@ -92,30 +92,6 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
                 disks.below(directory, provider.name()).ownedBy(PluginResources.of(provider));
         return new HostedStorageContext(
                 scope, environment, directory.name(), disks.around(directory, below), below.root());
-    }
-
-    /**
-     * Opens engines with the plugin's context class loader, because a directory that comes online
-     * later is opened on a kernel thread.
-     */
-    private record WithinLoader(StorageEngineProvider provider, ClassLoader loader)
-            implements StorageEngineProvider {
-        @Override
-        public String name() {
-            return provider.name();
-        }
-
-        @Override
-        public StorageEngine open(StorageContext context) throws IOException {
-            Thread thread = Thread.currentThread();
-            ClassLoader before = thread.getContextClassLoader();
-            thread.setContextClassLoader(loader);
-            try {
-                return provider.open(context);
-            } finally {
-                thread.setContextClassLoader(before);
-            }
-        }
     }
 
     @Override

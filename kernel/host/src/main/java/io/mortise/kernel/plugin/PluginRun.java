@@ -190,6 +190,9 @@ final class PluginRun {
                     drainNanos + callNanos,
                     () -> {
                         stopAll(drainNanos, faults);
+                        if (unit.unloads()) {
+                            JdbcDrivers.deregister(ending.loader(), unit.descriptor().title());
+                        }
                         return true;
                     });
         } catch (TimeoutException stuck) {
@@ -225,6 +228,9 @@ final class PluginRun {
             Map<String, PluginActivator<?>> activators,
             @Nullable Predecessor predecessor)
             throws Exception {
+        if (unit.unloads()) {
+            JdbcDrivers.register(starting.loader(), unit.descriptor().title());
+        }
         for (String service : unit.descriptor().provides()) {
             PluginActivator<?> activator = activators.get(service);
             if (activator == null) {

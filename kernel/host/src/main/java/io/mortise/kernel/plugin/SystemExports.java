@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import static java.util.stream.Collectors.joining;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Version;
 import org.osgi.framework.VersionRange;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.jar.Manifest;
 
 /**
@@ -64,11 +67,14 @@ public final class SystemExports {
                     Map.entry("io.mortise.spi.transaction", new Version("0.1.0")));
 
     private final Map<String, Set<Version>> offered;
-    private final Set<String> platform;
+    private final Set<String> platform = bootLayerPackages(_ -> true);
 
-    private SystemExports(Map<String, Set<Version>> offered, Set<String> platform) {
+    /** Excludes the modules of an application that embeds the broker. */
+    private final Set<String> jdk =
+            bootLayerPackages(module -> module.startsWith("java.") || module.startsWith("jdk."));
+
+    private SystemExports(Map<String, Set<Version>> offered) {
         this.offered = offered;
-        this.platform = platform;
     }
 
     /**
@@ -95,7 +101,7 @@ public final class SystemExports {
                         versions.add(BEFORE_STABLE.get(name));
                     }
                 });
-        return new SystemExports(offered, platformPackages());
+        return new SystemExports(offered);
     }
 
     /**
@@ -121,6 +127,19 @@ public final class SystemExports {
                     }
                 });
         return header.toString();
+    }
+
+    /**
+     * Returns the value for {@code org.osgi.framework.bootdelegation}: the packages of the JDK,
+     * which a plugin may use without importing them. The framework always delegates {@code java.*}.
+     */
+    String bootDelegation() {
+        return jdk.stream().filter(name -> !name.startsWith("java.")).collect(joining(","));
+    }
+
+    /** Returns true if the JDK that runs the broker exports the package. */
+    boolean isJdkPackage(String name) {
+        return jdk.contains(name);
     }
 
     /** Returns the highest exported version of a package, or null. */
@@ -174,10 +193,10 @@ public final class SystemExports {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    private static Set<String> platformPackages() {
+    private static Set<String> bootLayerPackages(Predicate<String> moduleNames) {
         var packages = new HashSet<String>();
         for (Module module : ModuleLayer.boot().modules()) {
-            if (module.getDescriptor() != null) {
+            if (module.getDescriptor() != null && moduleNames.test(module.getName())) {
                 module.getDescriptor().exports().stream()
                         .filter(export -> !export.isQualified())
                         .forEach(export -> packages.add(export.source()));

@@ -56,7 +56,7 @@ final class EngineChecks {
         if (primary == null) {
             throw HostedEngines.absent(engine).asException();
         }
-        if (!(primary.engine() instanceof CheckableStorage)) {
+        if (primary.ability(CheckableStorage.class) == null) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
                     "Storage engine " + engine + " does not support integrity checks");
@@ -120,11 +120,12 @@ final class EngineChecks {
         String id = directory.id();
         HostedEngine hosted = id == null ? null : engines.find(engine, id);
         Refusal offline = directory.offline();
+        CheckableStorage checkable = hosted == null ? null : hosted.ability(CheckableStorage.class);
         if (hosted == null || offline != null) {
             String why =
                     offline == null ? HostedEngines.absent(engine).message() : offline.message();
             unchecked.add(new EngineCheck.Unchecked(directory.name(), why));
-        } else if (hosted.engine() instanceof CheckableStorage checkable) {
+        } else if (checkable != null) {
             try {
                 checkable
                         .check()
@@ -144,7 +145,7 @@ final class EngineChecks {
     /** Returns the names of the running engines that support integrity checks. */
     List<String> checkable() {
         return engines.primaries().stream()
-                .filter(it -> it.engine() instanceof CheckableStorage)
+                .filter(it -> it.ability(CheckableStorage.class) != null)
                 .map(HostedEngine::name)
                 .sorted()
                 .toList();

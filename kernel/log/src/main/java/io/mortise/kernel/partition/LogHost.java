@@ -420,7 +420,8 @@ public final class LogHost implements AutoCloseable {
      * @throws RefusedException if it is not running or has none
      */
     public KeyValueSpaces requireSpaces(String engine) {
-        if (!(running(engine).engine() instanceof KeyValueSpaces spaces) || !spaces.persistent()) {
+        KeyValueSpaces spaces = running(engine).ability(KeyValueSpaces.class);
+        if (spaces == null || !spaces.persistent()) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
                     "Storage engine "

@@ -58,7 +58,7 @@ public final class DiskGuard {
     DiskGuard(String engineName, StorageEngine engine, String directory, PartitionContext context) {
         this.engineName = engineName;
         this.directory = directory;
-        this.space = engine instanceof DiskSpace it ? it : null;
+        this.space = PluginEngine.ability(engine, DiskSpace.class);
         this.replication = context.replication();
         this.clock = context.clock();
         this.scheduler = context.scheduler();

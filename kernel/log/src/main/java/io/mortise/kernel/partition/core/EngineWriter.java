@@ -127,7 +127,7 @@ public final class EngineWriter implements Runnable {
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.replicated = context.isReplicated();
         this.replication = context.replication();
-        this.limits = replicated && engine instanceof AppendLimits it ? it : null;
+        this.limits = replicated ? PluginEngine.ability(engine, AppendLimits.class) : null;
         if (limits != null) {
             limits.enforceBeforeAppend();
         }

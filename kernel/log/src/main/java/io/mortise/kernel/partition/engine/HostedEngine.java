@@ -5,9 +5,12 @@ package io.mortise.kernel.partition.engine;
 
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.EngineWriter;
+import io.mortise.kernel.partition.core.PluginEngine;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.storage.StorageEngine;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
@@ -23,6 +26,11 @@ public record HostedEngine(
         StorageEngine engine,
         EngineWriter writer,
         Set<LogId> found) {
+    /** Returns an optional interface of the engine, or null if the engine does not implement it. */
+    public <T> @Nullable T ability(Class<T> type) {
+        return PluginEngine.ability(engine, type);
+    }
+
     /**
      * Returns true if the engine stores data in its directory. Otherwise a single instance serves
      * all partitions.

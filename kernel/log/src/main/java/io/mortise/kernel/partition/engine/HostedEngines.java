@@ -6,6 +6,7 @@ package io.mortise.kernel.partition.engine;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.PluginEngine;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -123,7 +124,8 @@ public final class HostedEngines {
         String name = offer.provider().name();
         StorageEngine engine = offer.provider().open(offer.contexts().over(directory));
         try {
-            if (engine instanceof SelfTrimming trimming) {
+            SelfTrimming trimming = PluginEngine.ability(engine, SelfTrimming.class);
+            if (trimming != null) {
                 trimming.onTrim(trimmed);
             }
             var writer = new EngineWriter(name, engine, directory, context, metrics);

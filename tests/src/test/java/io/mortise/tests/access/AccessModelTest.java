@@ -43,8 +43,7 @@ class AccessModelTest {
     private static final Set<Clause> KNOWN_DIFFERENCES =
             Set.of(
                     Clause.EXCLUSIVE_QUEUE_DROPS_DENIED,
-                    Clause.WILDCARD_LEAVES_RETENTION,
-                    Clause.DENIED_EXCHANGE_WRITTEN_THROUGH_TOPIC);
+                    Clause.WILDCARD_LEAVES_RETENTION);
 
     private static final long FIRST_SEED = 1;
     private static final int DEFAULT_SEEDS = 2;

@@ -31,6 +31,6 @@ enum Clause {
     /** A denied queue or exchange is read through its topic only by a rule that names it. */
     DENIED_SOURCE_READ_THROUGH_TOPIC,
 
-    /** A denied exchange is not written through its topic. */
-    DENIED_EXCHANGE_WRITTEN_THROUGH_TOPIC
+    /** A denied queue or exchange is not written through its topic. */
+    DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC
 }

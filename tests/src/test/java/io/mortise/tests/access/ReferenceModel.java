@@ -69,7 +69,7 @@ final class ReferenceModel {
 
     /** Writing to an address, or with Kafka and RocketMQ to a whole topic. */
     Verdict write(User user, String address) {
-        return Verdict.of(allows(user, WRITE, Kind.TOPIC, address)).and(exchange(user, address));
+        return Verdict.of(allows(user, WRITE, Kind.TOPIC, address)).and(destination(user, address));
     }
 
     Verdict writeExchange(User user, String exchange) {
@@ -175,16 +175,27 @@ final class ReferenceModel {
                 : Verdict.ALLOW;
     }
 
-    /** Applies the denials of the exchange whose messages an internal address stores. */
-    private Verdict exchange(User user, String address) {
-        if (!address.startsWith("amq.")) {
-            return Verdict.ALLOW;
+    /** Applies the denials of the queues and exchanges that a write to an address can reach. */
+    private Verdict destination(User user, String address) {
+        boolean denied;
+        if (address.equals(Names.CATCH_ALL)) {
+            denied = deniesAnyWrite(user, Kind.QUEUE) || deniesAnyWrite(user, Kind.EXCHANGE);
+        } else if (address.startsWith("amq.")) {
+            Topology.Source source = Topology.sourceOf(address);
+            denied =
+                    (source.name().isEmpty()
+                                    ? deniesAnyWrite(user, source.kind())
+                                    : denies(user, WRITE, source.kind(), source.name()))
+                            || (source.kind() == Kind.QUEUE
+                                    && denies(user, WRITE, Kind.EXCHANGE, "amq.default"));
+        } else {
+            denied = false;
         }
-        Topology.Source source = Topology.sourceOf(address);
-        String exchange = source.kind() == Kind.QUEUE ? "amq.default" : source.name();
-        return denies(user, WRITE, Kind.EXCHANGE, exchange)
-                ? Verdict.denyBy(Clause.DENIED_EXCHANGE_WRITTEN_THROUGH_TOPIC)
-                : Verdict.ALLOW;
+        return denied ? Verdict.denyBy(Clause.DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC) : Verdict.ALLOW;
+    }
+
+    private boolean deniesAnyWrite(User user, Kind kind) {
+        return rules(user, false, WRITE, kind).findAny().isPresent();
     }
 
     /** A rule that names an internal topic opens all its messages. */

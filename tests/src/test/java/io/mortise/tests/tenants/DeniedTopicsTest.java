@@ -488,6 +488,49 @@ class DeniedTopicsTest extends TenantFixture {
         assertThat(fetchFirst(bob, "amq.queue.log")).isEqualTo("to log");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "wes, queue wages, amq.default, wages, amq.default/staff",
+        "wil, queue wage_log, amq.queue.wage_5Flog, key, amq.queue.log",
+        "wim, exchange amq.default, amq.default, staff, amq.exchange.sales/new",
+        "win, exchange amq.default, amq.queue.log, key, amq.direct/new",
+        "wit, exchange sales, amq.exchange.sales, new, amq.default/wages",
+        "wix, exchange brief, amq.transient, brief, amq.transient/other",
+        "wiz, exchange amq.direct, amq.direct, new, amq.fanout/new"
+    })
+    void aDeniedQueueOrExchangeIsNotWrittenThroughItsTopic(
+            String name, String denied, String topic, String key, String open) throws Exception {
+        Account user = new Account(name, "default").create(broker, "operator");
+        command(0, "acl add --deny --user " + name + " --operation write --resource " + denied);
+        String address = topic + "/" + key;
+        String message = "{'topic': '%s', 'value': 'text'}";
+        call(user, 403, "POST", "/messages", message.formatted(address));
+        call(user, 200, "POST", "/messages", message.formatted(open));
+        assertThat(call(user, 200, "GET", "/rules/check?user=" + name + "&operation=write&resource=topic&name=" + address, ""))
+                .contains("can reach a denied queue or exchange");
+
+        String copy =
+                "{'name': 'w', 'plugin': 'connector-copy', 'topics': ['in'],"
+                        + " 'settings': {'output.topic': '%s'}}";
+        for (String whole : List.of(topic, "mqtt")) {
+            call(user, 403, "POST", "/connectors/validate", copy.formatted(whole));
+        }
+        call(user, 200, "POST", "/connectors/validate", copy.formatted("out"));
+
+        try (Connection writer = user.amqp(broker)) {
+            Map<String, Object> toDenied = relayTo("amq.topic", sharedKey(address));
+            assertThatThrownBy(
+                            () -> writer.createChannel().queueDeclare("", false, true, true, toDenied))
+                    .hasStackTraceContaining("is denied to write the queue or exchange");
+            writer.createChannel()
+                    .queueDeclare("", false, true, true, relayTo("amq.topic", sharedKey(open)));
+        }
+    }
+
+    private static String sharedKey(String address) {
+        return address.replace(".", "%2E").replace('/', '.');
+    }
+
     @Test
     void aDeniedQueueIsNotCopiedWithAConnector() throws Exception {
         Account una = new Account("una", "default").create(broker, "operator");

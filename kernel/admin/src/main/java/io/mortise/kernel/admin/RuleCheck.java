@@ -56,6 +56,12 @@ record RuleCheck(AccessRules rules, BrokerSecurity security) implements AdminHan
                             + " by name",
                     List.of());
         }
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && matching.stream().noneMatch(it -> it.effect() == Effect.DENY)
+                && security.deniesDestination(principal, host, name)) {
+            return answer(false, "its messages can reach a denied queue or exchange", List.of());
+        }
         return explained(allowed, matching);
     }
 

@@ -330,6 +330,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 && grants.rules.mayDenyOwnerOfTopics(principal, grants.groups, host, prefix)) {
             return false;
         }
+        if (operation == Operation.WRITE
+                && !principal.isBroker()
+                && grants.rules.mayDenyDestinationOfTopics(principal, grants.groups, host, prefix)) {
+            return false;
+        }
         MetadataImage image = metadata.image();
         return principal.isBroker()
                 || TopicPrefixRules.allow(
@@ -392,6 +397,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
         Grants grants = grants(user);
         return grants.rules.withholdsCopies(user, grants.groups, host, null, address, false);
+    }
+
+    /** Returns true if a write to a topic or an address can reach a denied queue or exchange. */
+    public boolean deniesDestination(Principal user, String host, String name) {
+        Grants grants = grants(user);
+        return !user.isBroker() && grants.rules.deniesDestination(user, grants.groups, host, name);
     }
 
     /** Returns true if a user must not read the copies that a topic has or could receive. */

@@ -20,15 +20,11 @@ import java.util.stream.Stream;
  * @param ofAddresses the denials that follow for readers of single messages
  * @param ofTopics the denials that follow for readers of whole topics. These readers ignore a
  *     denial of a part of a topic, so nothing follows from it
- * @param ofQueues matches all of AMQP's topics if any queue is denied
- * @param ofExchanges matches all of AMQP's topics if any exchange is denied
  * @param exceptions the allowing rules that name such topics
  */
 record CopyRules(
         RuleMatcher ofAddresses,
         RuleMatcher ofTopics,
-        RuleMatcher ofQueues,
-        RuleMatcher ofExchanges,
         RuleMatcher exceptions) {
     /** The prefix of AMQP's own topics. */
     static final String AMQP = "amq.";
@@ -50,8 +46,6 @@ record CopyRules(
             new CopyRules(
                     RuleMatcher.NONE,
                     RuleMatcher.NONE,
-                    RuleMatcher.NONE,
-                    RuleMatcher.NONE,
                     RuleMatcher.NONE);
 
     /** Compiles rules that allow or deny reading. */
@@ -62,18 +56,8 @@ record CopyRules(
                 new CopyRules(
                         matcher(denials(readRules.stream())),
                         matcher(denials(readRules.stream().filter(CopyRules::mayCoverWholeTopic))),
-                        ofOwners(rules, ResourceType.QUEUE),
-                        ofOwners(rules, ResourceType.EXCHANGE),
                         matcher(readRules.stream().filter(CopyRules::isException)));
         return compiled.equals(NONE) ? NONE : compiled;
-    }
-
-    private static RuleMatcher ofOwners(List<AccessRule> rules, ResourceType type) {
-        return matcher(
-                rules.stream()
-                        .filter(it -> it.effect() == Effect.DENY && it.resourceType() == type)
-                        .map(it -> denial(it, AMQP))
-                        .distinct());
     }
 
     private static RuleMatcher matcher(Stream<AccessRule> rules) {

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  */
 final class RuleBook {
     private static final int TYPES = ResourceType.values().length;
+    private static final int READ = Operations.bit(Operation.READ);
+    private static final int WRITE = Operations.bit(Operation.WRITE);
 
     /**
      * The rules of one user or group. Both arrays are indexed by the ordinal of the resource type.
@@ -89,29 +91,55 @@ final class RuleBook {
                 List<String> memberOf,
                 String host,
                 @Nullable Client client,
+                int operation,
                 String name) {
             ResourceType type = TopicOwner.typeOf(name);
-            if (!deniesAny(type, user, memberOf, host, name)) {
+            if (!name.startsWith(CopyRules.AMQP) || !deniesAny(user, memberOf, host, operation, type)) {
                 return false;
             }
             String owner = TopicOwner.of(name).name();
-            int read = Operations.bit(Operation.READ);
             return owner == null
-                    || matches(Effect.DENY, user, memberOf, host, client, read, type, owner);
+                    || matches(Effect.DENY, user, memberOf, host, client, operation, type, owner);
         }
 
-        /**
-         * Returns true if the name begins with {@code amq.}, and any queue or exchange is denied.
-         */
-        boolean deniesAny(
-                ResourceType type,
+        /** Returns true if a write to a topic or an address can reach a denied queue or exchange. */
+        boolean deniesDestination(
                 Principal user,
                 List<String> memberOf,
                 String host,
+                @Nullable Client client,
                 String name) {
-            Function<CopyRules, RuleMatcher> denials =
-                    type == ResourceType.QUEUE ? CopyRules::ofQueues : CopyRules::ofExchanges;
-            return matchesCopies(denials, user, memberOf, host, null, name);
+            if (name.equals(CatchAllTopic.NAME)) {
+                // The key of a record in this topic can be any address.
+                return client == null
+                        && (deniesAny(user, memberOf, host, WRITE, ResourceType.QUEUE)
+                                || deniesAny(user, memberOf, host, WRITE, ResourceType.EXCHANGE));
+            }
+            return name.startsWith(CopyRules.AMQP)
+                    && (deniesOwner(user, memberOf, host, client, WRITE, name)
+                            || (TopicOwner.typeOf(name) == ResourceType.QUEUE
+                                    && deniesDefaultExchange(user, memberOf, host, client)));
+        }
+
+        /** The default exchange is the one that writes to the topics of queues and streams. */
+        boolean deniesDefaultExchange(
+                Principal user, List<String> memberOf, String host, @Nullable Client client) {
+            return matches(
+                    Effect.DENY, user, memberOf, host, client, WRITE, ResourceType.EXCHANGE, TopicOwner.DEFAULT_EXCHANGE);
+        }
+
+        /** Returns true if the operation is denied on any resource of a type. */
+        boolean deniesAny(
+                Principal user, List<String> memberOf, String host, int operation, ResourceType type) {
+            boolean found =
+                    ofUser(user.name()).matcher(Effect.DENY, type).concerns(operation, host)
+                            || ofUser(RulePrincipals.EVERYONE)
+                                    .matcher(Effect.DENY, type)
+                                    .concerns(operation, host);
+            for (int i = 0; !found && i < memberOf.size(); i++) {
+                found = ofGroup(memberOf.get(i)).matcher(Effect.DENY, type).concerns(operation, host);
+            }
+            return found;
         }
 
         /** Like {@link #matches}, for reading a topic that holds copies. */
@@ -122,16 +150,15 @@ final class RuleBook {
                 String host,
                 @Nullable Client client,
                 String name) {
-            int read = Operations.bit(Operation.READ);
             RuleMatcher own = kind.apply(ofUser(user.name()).copies);
             RuleMatcher everyone = kind.apply(ofUser(RulePrincipals.EVERYONE).copies);
             boolean found =
-                    own.matches(read, user, host, client, name)
-                            || everyone.matches(read, user, host, client, name);
+                    own.matches(READ, user, host, client, name)
+                            || everyone.matches(READ, user, host, client, name);
             for (int i = 0; !found && i < memberOf.size(); i++) {
                 found =
                         kind.apply(ofGroup(memberOf.get(i)).copies)
-                                .matches(read, user, host, client, name);
+                                .matches(READ, user, host, client, name);
             }
             return found;
         }
@@ -334,6 +361,11 @@ final class RuleBook {
                 return false;
             }
         }
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && tenant.deniesDestination(principal, groups, host, client, name)) {
+            return false;
+        }
         int bit = Operations.bit(operation);
         return !tenant.matches(Effect.DENY, principal, groups, host, client, bit, type, name)
                 && tenant.matches(Effect.ALLOW, principal, groups, host, client, bit, type, name);
@@ -356,7 +388,7 @@ final class RuleBook {
         boolean denied =
                 (tenant.matchesCopies(denials, user, groups, host, client, name)
                                 && !copyFree.contains(user.tenant(), name))
-                        || tenant.deniesOwner(user, groups, host, client, name);
+                        || tenant.deniesOwner(user, groups, host, client, READ, name);
         return denied
                 && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, client, name);
     }
@@ -376,7 +408,29 @@ final class RuleBook {
         return tenant != null
                 && Stream.of(ResourceType.QUEUE, ResourceType.EXCHANGE)
                         .filter(type -> TopicOwner.mayOwnTopicWith(type, prefix))
-                        .anyMatch(type -> tenant.deniesAny(type, user, groups, host, name))
+                        .anyMatch(type -> tenant.deniesAny(user, groups, host, READ, type))
                 && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, null, name);
+    }
+
+    /** Returns true if a write to a topic or an address can reach a denied queue or exchange. */
+    boolean deniesDestination(Principal user, List<String> groups, String host, String name) {
+        Pages tenant = pages.get(user.tenant());
+        return tenant != null && tenant.deniesDestination(user, groups, host, null, name);
+    }
+
+    /** Like {@link #deniesDestination}, for any topic whose name has the prefix. */
+    boolean mayDenyDestinationOfTopics(
+            Principal user, List<String> groups, String host, String prefix) {
+        Pages tenant = pages.get(user.tenant());
+        if (tenant == null) {
+            return false;
+        } else if (CatchAllTopic.NAME.startsWith(prefix)) {
+            return tenant.deniesDestination(user, groups, host, null, CatchAllTopic.NAME);
+        }
+        return (TopicOwner.mayOwnTopicWith(ResourceType.QUEUE, prefix)
+                        && (tenant.deniesAny(user, groups, host, WRITE, ResourceType.QUEUE)
+                                || tenant.deniesDefaultExchange(user, groups, host, null)))
+                || (TopicOwner.mayOwnTopicWith(ResourceType.EXCHANGE, prefix)
+                        && tenant.deniesAny(user, groups, host, WRITE, ResourceType.EXCHANGE));
     }
 }

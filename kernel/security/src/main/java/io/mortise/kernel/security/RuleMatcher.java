@@ -68,6 +68,10 @@ final class RuleMatcher {
 
     private final boolean flat;
     private final int everywhere;
+
+    /** The operations of all rules in {@link #literals}. */
+    private final int named;
+
     private final LiteralTable literals;
     private final Pattern[] patterns;
 
@@ -101,6 +105,7 @@ final class RuleMatcher {
         }
         flat = !rules.isEmpty() && FLAT.contains(rules.getFirst().resourceType());
         everywhere = every;
+        named = names.values().stream().reduce(0, (a, b) -> a | b);
         literals = new LiteralTable(names);
         patterns = others.toArray(Pattern[]::new);
     }
@@ -109,6 +114,15 @@ final class RuleMatcher {
         return rule.patternType() == PatternType.REGEX
                 ? AccessRule.regex(rule.pattern(), AccessRule.CLIENT_ID)
                 : null;
+    }
+
+    /** Returns true if a rule concerns the operation and the host, whatever its pattern. */
+    boolean concerns(int operation, String host) {
+        boolean found = ((everywhere | named) & operation) != 0;
+        for (int i = 0; !found && i < patterns.length; i++) {
+            found = (patterns[i].operations & operation) != 0 && patterns[i].isFor(host);
+        }
+        return found;
     }
 
     boolean matches(

@@ -18,6 +18,9 @@ import java.util.HexFormat;
  * @param name null for a topic that all queues, or all transient exchanges, share
  */
 record TopicOwner(ResourceType type, @Nullable String name) {
+    /** The name by which rules refer to the default exchange. */
+    static final String DEFAULT_EXCHANGE = "amq.default";
+
     private static final String QUEUES = "amq.default";
     private static final String STREAM = "amq.queue.";
     private static final String TRANSIENT_EXCHANGES = "amq.transient";

@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.host;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.Addresses.Origin;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
@@ -193,7 +194,34 @@ public final class DeadLetterRights {
                         .formatted(user.name(), address);
             }
         }
-        return entersTopic ? missingRightTo(addresses.getFirst()) : null;
+        if (!entersTopic) {
+            return null;
+        }
+        String address = addresses.getFirst();
+        return isDestinationDenied(address)
+                ? "user '%s' is denied to write the queue or exchange that reads %s, the topic of the dead letters"
+                        .formatted(user.name(), address)
+                : missingRightTo(address);
+    }
+
+    /** Returns true if an address stores the messages of a denied queue or exchange. */
+    private boolean isDestinationDenied(String address) {
+        Origin owner = Addresses.owner(address, _ -> false);
+        if (owner == null) {
+            owner = Addresses.owner(address, _ -> true); // a built-in exchange, such as amq.direct
+        }
+        if (owner == null) {
+            return false;
+        }
+        return owner.exchange().equals(Exchange.DEFAULT)
+                ? isWriteDenied(ResourceType.EXCHANGE, Addresses.DEFAULT_TOPIC)
+                        || isWriteDenied(ResourceType.QUEUE, owner.routingKey())
+                : isWriteDenied(ResourceType.EXCHANGE, owner.exchange());
+    }
+
+    private boolean isWriteDenied(ResourceType type, String name) {
+        Predicate<String> denied = security.denials(user, host, Operation.WRITE, type, _ -> true);
+        return denied != null && denied.test(name);
     }
 
     /** Returns true if a denial can refuse one of the user's dead letters. */

@@ -428,7 +428,7 @@ class DeniedTopicsTest extends TenantFixture {
     }
 
     @Test
-    void aTopicReceivesNoCopyWhileTheConnectorOfADeniedUserReadsIt() throws Exception {
+    void theConnectorOfADeniedUserStopsAtACopyThatOthersReceive() throws Exception {
         Account root = new Account("root7", "default").create(broker, "administrator");
         Account ivy = new Account("ivy", "default").create(broker, "operator");
         command(0, "acl add --deny --user ivy --operation read salaries/may");
@@ -438,19 +438,34 @@ class DeniedTopicsTest extends TenantFixture {
         String messages = "/messages?topic=amq.exchange.orders";
         try (Connection owner = root.amqp(broker)) {
             Channel channel = declareOrders(owner);
+            command(0, "topic create copied --partitions 1");
             call(ivy, 200, "POST", "/connectors", copy);
+            String unguard = "{'settings': {'topics.without.copies': null}}";
+            assertThat(call(ivy, 200, "PATCH", "/connectors/of-ivy", unguard))
+                    .contains("topics.without.copies");
+            publish(channel, "orders", "new", "plain order");
+            awaitResponse(root, "/messages?topic=copied", "plain order");
 
-            publish(channel, "amq.topic", "salaries.may", "first secret");
-            Await.until("the dead letter", () -> preview(root, "billing").contains("first secret"));
-            assertThat(call(root, 200, "GET", messages, "")).doesNotContain("secret");
+            publish(channel, "amq.topic", "salaries.may", "secret");
+            awaitResponse(root, messages, "secret");
+            awaitResponse(ivy, "/connectors/of-ivy", "FAILED");
+            assertThat(call(ivy, 200, "GET", "/connectors/of-ivy", "")).contains("may now hold copies");
+            assertThat(preview(root, "billing")).contains("secret");
             assertThat(preview(ivy, "billing")).doesNotContain("secret");
+            call(ivy, 403, "PATCH", "/connectors/of-ivy", unguard);
+            call(ivy, 200, "POST", "/connectors/of-ivy/restart", "");
+            awaitResponse(ivy, "/connectors/of-ivy", "FAILED");
+            assertThat(call(root, 200, "GET", "/messages?topic=copied", "")).doesNotContain("secret");
 
+            call(root, 200, "PATCH", "/connectors/of-ivy", unguard);
+            awaitResponse(root, "/messages?topic=copied", "secret");
             call(ivy, 200, "DELETE", "/connectors/of-ivy", "");
-            publish(channel, "amq.topic", "salaries.may", "next secret");
-            Await.until("the next letter", () -> preview(root, "billing").contains("next secret"));
-            assertThat(call(root, 200, "GET", messages, "")).contains("next secret");
             call(ivy, 403, "POST", "/connectors", copy);
         }
+    }
+
+    private void awaitResponse(Account account, String path, String text) throws Exception {
+        Await.until(text + " in " + path, () -> call(account, 200, "GET", path, "").contains(text));
     }
 
     @Test

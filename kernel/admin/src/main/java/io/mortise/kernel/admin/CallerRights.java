@@ -4,7 +4,6 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.security.BrokerSecurity;
-import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -136,25 +135,10 @@ public final class CallerRights {
         }
     }
 
-    /**
-     * Keeps copies out of a topic that a connector reads, if the caller must not read them. Blocks.
-     * See {@link CopyFreeTopics}.
-     */
-    public void sealIfCopiesAreDenied(TenantId tenant, String topic, String connector) {
+    /** Returns true if the caller must not read the copies that a topic has or could receive. */
+    public boolean isDeniedCopiesIn(TenantId tenant, String topic) {
         Principal principal = in(tenant);
-        if (principal != null
-                && security.deniesCopiesIn(principal, caller.host(), topic)
-                && !security.copyFreeTopics()
-                        .seal(tenant, topic, connector)
-                        .toCompletableFuture()
-                        .join()) {
-            throw new RefusedException(refuse(Operation.READ, ResourceType.TOPIC, topic));
-        }
-    }
-
-    /** See {@link CopyFreeTopics#removeUnusedSeals}. */
-    public void removeUnusedSeals() {
-        security.copyFreeTopics().removeUnusedSeals();
+        return principal == null || security.deniesCopiesIn(principal, caller.host(), topic);
     }
 
     /** Like {@link #require}, for every topic with the prefix, including future ones. */

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.function.Function;
 
 /**
@@ -299,13 +300,14 @@ public final class ConnectorRuntime implements AutoCloseable {
      *
      * @param topics the new topics, or null to keep them
      * @param settings the settings to change; a null value removes a setting
-     * @param judge receives the updated definition and throws to refuse it
+     * @param judge receives the updated definition, and returns the one to store or throws to
+     *     refuse it
      */
     public CompletionStage<ConnectorDefinition> update(
             String name,
             @Nullable List<String> topics,
             Map<String, @Nullable String> settings,
-            Consumer<ConnectorDefinition> judge) {
+            UnaryOperator<ConnectorDefinition> judge) {
         ConnectorDefinition old = existing(metadata.image(), name);
         Map<String, String> changed = new HashMap<>(old.settings());
         settings.forEach(
@@ -318,7 +320,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         changed.put(setting, value);
                     }
                 });
-        ConnectorDefinition next =
+        ConnectorDefinition requested =
                 new ConnectorDefinition(
                         name,
                         old.tenant(),
@@ -326,7 +328,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         topics == null ? old.topics() : topics,
                         changed,
                         old.paused());
-        judge.accept(next);
+        ConnectorDefinition next = judge.apply(requested);
         check(next);
         loops.check(next, all());
         return metadata.change(

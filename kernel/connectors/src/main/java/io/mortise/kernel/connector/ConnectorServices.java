@@ -8,8 +8,11 @@ import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.runtime.Scheduler;
+
+import java.util.function.BiPredicate;
 
 /**
  * The broker services that connectors use.
@@ -17,6 +20,7 @@ import io.mortise.spi.runtime.Scheduler;
  * @param scheduler the broker's scheduler, which outlives those of the plugins
  * @param restoredEpoch the highest leader epoch of the backup from which the data directory was
  *     restored, or -1
+ * @param isCopyFree tests whether the topic of an exchange has never received a copy
  */
 public record ConnectorServices(
         BrokerTopics topics,
@@ -29,7 +33,8 @@ public record ConnectorServices(
         ProcessorMemory memory,
         Formats formats,
         RetainedRecords retained,
-        WriteCounter writes) {
+        WriteCounter writes,
+            BiPredicate<TenantId, String> isCopyFree) {
     /** Counts the records that sources and processors append. Thread-safe. */
     @FunctionalInterface
     public interface WriteCounter {
@@ -47,7 +52,8 @@ public record ConnectorServices(
             int restoredEpoch,
             ProcessorMemory memory,
             RetainedRecords retained,
-            WriteCounter writes) {
+            WriteCounter writes,
+            BiPredicate<TenantId, String> isCopyFree) {
         this(
                 topics,
                 order,
@@ -59,7 +65,8 @@ public record ConnectorServices(
                 memory,
                 new Formats(),
                 retained,
-                writes);
+                writes,
+ isCopyFree);
     }
 
     /**

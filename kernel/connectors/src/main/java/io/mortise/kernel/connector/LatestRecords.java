@@ -80,7 +80,7 @@ final class LatestRecords {
                         scheduler,
                         LogPosition.at(from),
                         null,
-                        selection,
+                        selection, CopyGuard.NONE, // A trial is authorized again afterwards.
                         SinkReader.FETCH_BYTES);
         int found = 0;
         while (reader.position().offset() < to && reader.needsRead()) {

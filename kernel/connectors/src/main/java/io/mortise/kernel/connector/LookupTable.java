@@ -144,7 +144,7 @@ final class LookupTable {
                                     group.services().scheduler(),
                                     start,
                                     null,
-                                    null,
+                                    null, CopyGuard.of(group),
                                     fetchBytes)));
         }
         return "";

@@ -9,6 +9,7 @@ import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.record.RecordCursor;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.NullHeaders;
@@ -55,6 +56,7 @@ final class SinkReader {
     private final @Nullable DeadLetterWriter letters;
     private final SinkPartition name;
     private final @Nullable SinkSelection selection;
+    private final CopyGuard guard;
 
     /** The decoded records. Those from index {@link #taken} on are not in a batch yet. */
     private final List<OrderedRecord> waiting = new ArrayList<>();
@@ -89,7 +91,7 @@ final class SinkReader {
             Scheduler scheduler,
             LogPosition position,
             @Nullable DeadLetterWriter letters) {
-        this(partition, byOffset, scheduler, position, letters, null, FETCH_BYTES);
+        this(partition, byOffset, scheduler, position, letters, null, CopyGuard.NONE, FETCH_BYTES);
     }
 
     SinkReader(
@@ -99,8 +101,10 @@ final class SinkReader {
             LogPosition position,
             @Nullable DeadLetterWriter letters,
             @Nullable SinkSelection selection,
+            CopyGuard guard,
             int fetchBytes) {
         this.selection = selection;
+        this.guard = guard;
         this.partition = partition;
         this.log =
                 new BlockingMessages(
@@ -216,6 +220,9 @@ final class SinkReader {
         try {
             log.read(this::decode);
         } catch (RefusedException e) {
+            if (e.refusal().reason() == Reason.NOT_AUTHORIZED) {
+                throw e; // A retry cannot pass the guard.
+            }
             throw new ReadRefusedException(e);
         }
     }
@@ -298,6 +305,7 @@ final class SinkReader {
     }
 
     private void decode(ByteBuf bytes, int index, long from, long marker) throws IOException {
+        guard.check(partition.topic());
         boolean brokerBuilt = BatchFormat.brokerBuilt(bytes, index);
         ByteBuf plain =
                 BatchFormat.compression(bytes, index) == 0

@@ -128,7 +128,7 @@ final class SinkReaders implements AutoCloseable {
                             group.services().scheduler(),
                             position,
                             of,
-                            selection,
+                            selection, CopyGuard.of(group),
                             fetchBytes);
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);

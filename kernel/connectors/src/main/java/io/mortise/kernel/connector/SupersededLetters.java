@@ -207,7 +207,7 @@ final class SupersededLetters {
                         group.services().scheduler(),
                         LogPosition.at(start),
                         null,
-                        selection,
+                        selection, CopyGuard.of(group),
                         SinkReader.FETCH_BYTES);
         while (reader.position().offset() < end && reader.needsRead()) {
             if (Thread.interrupted()) {

@@ -191,7 +191,8 @@ final class ConnectorNode implements AutoCloseable {
                         restoredEpoch,
                         memory,
                         new RetainedRecords(() -> null, scheduler),
-                        (_, _, _) -> {});
+                        (_, _, _) -> {},
+ (_, _) -> true);
         runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
     }
 

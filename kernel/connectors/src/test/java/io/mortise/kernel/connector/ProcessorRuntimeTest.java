@@ -67,7 +67,7 @@ class ProcessorRuntimeTest {
     }
 
     private void update(String setting, String value) {
-        done(node.runtime.update("p", null, Map.of(setting, value), _ -> {}));
+        done(node.runtime.update("p", null, Map.of(setting, value), it -> it));
     }
 
     private void awaitPosition(String partition, int next) {
@@ -417,7 +417,7 @@ class ProcessorRuntimeTest {
 
         node.connector("r", List.of("far"), Map.of("to", "in", "topics.filter", "far/again"));
         Map<String, @Nullable String> unfiltered = Collections.singletonMap("topics.filter", null);
-        assertThatThrownBy(() -> node.runtime.update("r", null, unfiltered, _ -> {}))
+        assertThatThrownBy(() -> node.runtime.update("r", null, unfiltered, it -> it))
                 .hasMessageContaining("through p, q");
     }
 

@@ -10,6 +10,7 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.CopyGuard;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
@@ -28,8 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,9 +42,6 @@ final class ConnectorRoutes {
     private final ConnectorRuntime connectors;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
-    /** Held for reading while topics are sealed for a connector that is not stored yet. */
-    private final ReadWriteLock seals = new ReentrantReadWriteLock();
-
     private ConnectorRoutes(ConnectorRuntime connectors) {
         this.connectors = connectors;
     }
@@ -58,7 +54,7 @@ final class ConnectorRoutes {
                 "POST",
                 "/connectors",
                 Right.CHECKED_BY_HANDLER,
-                call -> routes.defining(it -> routes.create(call, it)).handle(call));
+                routes.defining(routes::create));
         router.route(
                 "POST",
                 "/connectors/validate",
@@ -172,37 +168,21 @@ final class ConnectorRoutes {
         }
     }
 
-    /** Keeps the topics that a connector reads free of copies that the caller must not read. */
-    private void sealTopics(AdminCall call, ConnectorDefinition connector) {
+    /**
+     * Returns the connector with a {@link CopyGuard} for each topic that it reads, and whose future
+     * copies the caller must not read.
+     */
+    private ConnectorDefinition guarded(AdminCall call, ConnectorDefinition connector) {
         List<String> topics = new ArrayList<>(connectors.catalog().tables(connector));
         if (!connectors.catalog().isSource(connector)) {
             topics.addAll(connector.topics());
         }
-        for (String topic : topics) {
-            call.rights().sealIfCopiesAreDenied(connector.tenant(), topic, connector.name());
-        }
+        topics.removeIf(it -> !call.rights().isDeniedCopiesIn(connector.tenant(), it));
+        return CopyGuard.addTo(connector, topics);
     }
 
-    /** Does nothing while a connector is being created. A later call then removes the seals. */
-    private void removeUnusedSeals(AdminCall call) {
-        if (seals.writeLock().tryLock()) {
-            try {
-                call.rights().removeUnusedSeals();
-            } finally {
-                seals.writeLock().unlock();
-            }
-        }
-    }
-
-    private Object create(AdminCall call, ConnectorDefinition definition) {
-        seals.readLock().lock();
-        try {
-            sealTopics(call, definition);
-            connectors.create(definition).toCompletableFuture().join();
-        } finally {
-            seals.readLock().unlock();
-            removeUnusedSeals(call);
-        }
+    private Object create(ConnectorDefinition definition) {
+        connectors.create(definition).toCompletableFuture().join();
         return row(definition);
     }
 
@@ -223,7 +203,7 @@ final class ConnectorRoutes {
                         body.settings("settings"),
                         body.flag("paused"));
         judgeTopics(call, definition);
-        return definition;
+        return guarded(call, definition);
     }
 
     /**
@@ -326,7 +306,7 @@ final class ConnectorRoutes {
                                 body.map("settings"),
                                 next -> {
                                     judgeTopics(call, next);
-                                    sealTopics(call, next);
+                                    return guarded(call, next);
                                 })
                         .toCompletableFuture()
                         .join();
@@ -336,7 +316,6 @@ final class ConnectorRoutes {
     private @Nullable Object remove(AdminCall call) {
         requireNamedTenant(call);
         connectors.remove(call.variable("name")).toCompletableFuture().join();
-        removeUnusedSeals(call);
         return null;
     }
 

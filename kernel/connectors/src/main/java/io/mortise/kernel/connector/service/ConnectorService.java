@@ -13,6 +13,7 @@ import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.NodeCore;
@@ -67,7 +68,8 @@ public final class ConnectorService implements NodeService {
                                                 ? node.sessions().copies()
                                                 : null,
                                 environment.scheduler()),
-                        node.writers()::add);
+                        node.writers()::add,
+ new CopyFreeTopics(metadata)::contains);
         var secrets =
                 new SecretReferences(
                         new ConfinedFiles(node.secretDirectories()),

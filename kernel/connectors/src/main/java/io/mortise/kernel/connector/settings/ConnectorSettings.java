@@ -29,6 +29,7 @@ public final class ConnectorSettings {
     public static final String TASKS = "tasks.max";
     public static final String TOPICS_REGEX = "topics.regex";
     public static final String TOPICS_FILTER = "topics.filter";
+    public static final String TOPICS_WITHOUT_COPIES = "topics.without.copies";
     public static final String BATCH_RECORDS = "batch.max.records";
     public static final String BATCH_LINGER = "batch.linger.ms";
     public static final String TOLERANCE = "errors.tolerance";
@@ -82,6 +83,12 @@ public final class ConnectorSettings {
                                     TOPICS_FILTER,
                                     "only records that match one of these MQTT topic filters, such"
                                             + " as factory/+/temp")
+                            .in(WORK),
+                    Setting.list(
+                                    TOPICS_WITHOUT_COPIES,
+                                    "topics of exchanges that are read only until they receive a"
+                                            + " copy from another topic; set by the broker if the"
+                                            + " author is denied a topic")
                             .in(WORK),
                     Setting.integer(BATCH_RECORDS, "records that are written at once, at most")
                             .between(1, 100_000)

@@ -24,20 +24,11 @@ import java.util.function.Predicate;
  *
  * <p>A topic gets the mark {@code none} when this plugin has created it, unless it has a mark
  * already. The mark {@code some} is committed before the first copy is appended. Both are
- * compare-and-set operations, so a topic with a copy never has {@code none}. The kernel seals a
- * topic by appending to {@code none}, and such a topic must not receive a copy.
+ * compare-and-set operations, so a topic with a copy never has {@code none}.
  */
 final class CopyMarks {
     private static final String NONE = "none";
     private static final String SOME = "some";
-
-    /** Whether a copy may be appended to a topic. */
-    enum Admission {
-        ALLOWED,
-        /** {@link #markCopied} must complete first. */
-        NEEDS_MARK,
-        SEALED
-    }
 
     /** Identifies a topic, which need not exist. */
     record Key(TenantId tenant, String topic) {}
@@ -76,17 +67,17 @@ final class CopyMarks {
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Called before a copy is appended to a topic. */
-    synchronized Admission admit(Key key) {
+    /**
+     * Called before a copy is appended to a topic.
+     *
+     * @return false if {@link #markCopied} must complete first
+     */
+    synchronized boolean admit(Key key) {
         if (!isMarkable(key)) {
-            return Admission.ALLOWED;
+            return true;
         }
         deleted.remove(key);
-        String mark = marks.get(key);
-        if (mark == null || mark.equals(NONE) || removing.contains(key)) {
-            return Admission.NEEDS_MARK;
-        }
-        return mark.equals(SOME) ? Admission.ALLOWED : Admission.SEALED;
+        return SOME.equals(marks.get(key)) && !removing.contains(key);
     }
 
     /**
@@ -97,14 +88,13 @@ final class CopyMarks {
     }
 
     /**
-     * Removes the marks of topics that two successive sweeps find deleted, unless they are sealed.
+     * Removes the marks of topics that two successive sweeps find deleted.
      */
     void sweep(Predicate<Key> isDeleted) {
         snapshot()
                 .forEach(
                         (key, mark) -> {
-                            boolean sealed = !mark.equals(NONE) && !mark.equals(SOME);
-                            if (beginRemoval(key, !sealed && isDeleted.test(key))) {
+                            if (beginRemoval(key, isDeleted.test(key))) {
                                 var _ =
                                         replace(key, mark, null)
                                                 .whenComplete((_, _) -> endRemoval(key));

@@ -234,12 +234,8 @@ final class DeadLetters {
         String topic = routed.origins().isEmpty() ? null : found.topicOfExchange();
         if (topic != null) {
             var key = new CopyMarks.Key(host.tenant(), topic);
-            CopyMarks.Admission admission = host.copyMarks().admit(key);
-            if (admission == CopyMarks.Admission.NEEDS_MARK) {
+            if (!host.copyMarks().admit(key)) {
                 return host.copyMarks().markCopied(key);
-            } else if (admission == CopyMarks.Admission.SEALED) {
-                host.warnings().topicSealed(topic);
-                found = found.asCopies(cycling, host);
             }
         }
         append(routed, found.admitted(), !cycling.isEmpty(), payload, then);

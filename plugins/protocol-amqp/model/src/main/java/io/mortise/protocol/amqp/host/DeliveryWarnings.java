@@ -120,14 +120,6 @@ public final class DeliveryWarnings {
         }
     }
 
-    void topicSealed(String topic) {
-        warn(
-                "Topic '{}' in vhost '{}' is read by a connector whose author is denied another"
-                        + " topic. Until that connector is deleted, dead letters that came from"
-                        + " amq.topic reach the bound queues, but not this topic",
-                topic);
-    }
-
     void deadLetterDropped(String exchange) {
         warn(
                 "Dead letters for exchange '{}' in vhost '{}' are dropped, because it does not"

@@ -83,6 +83,14 @@ public interface Queue {
     }
 
     /**
+     * Makes the queue drop each message that one of its consumers {@linkplain #consumeReadable may
+     * not read}, instead of keeping it for others. Such a message is counted, and does not become a
+     * dead letter. This is meant for a queue whose consumers all have the same rights, and is not
+     * stored across a restart of the broker.
+     */
+    default void dropUnreadable() {} // default for a broker without access rules
+
+    /**
      * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead
      * keeps} them. Acknowledging a dead message removes it. A message that is released or rejected
      * stays dead and is delivered again.

@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -118,6 +119,49 @@ class DeniedTopicsTest extends TenantFixture {
     }
 
     @Test
+    void anExclusiveQueueDropsWhatItsUserIsDenied() throws Exception {
+        Account boss = tenant("mill");
+        Account bob = new Account("bob@mill", "mill").create(broker, "operator");
+        command(0, "acl add --deny --tenant mill --user bob@mill --operation read mill/secret");
+        double before = deniedMessages();
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker)) {
+            Channel others = owner.createChannel();
+            others.queueDeclare("dead", true, false, false, Map.of());
+            Map<String, Object> bounded = new HashMap<>(relayTo("", "dead"));
+            bounded.remove("x-message-ttl");
+            bounded.putAll(Map.of("x-max-length", 3, "x-overflow", "reject-publish"));
+            Channel channel = reader.createChannel();
+            channel.queueDeclare("own", false, true, false, bounded);
+            channel.queueDeclare("durable", true, false, false, Map.of());
+            for (String queue : List.of("own", "durable")) {
+                channel.queueBind(queue, "amq.topic", "mill.#");
+            }
+            for (int i = 0; i < 3; i++) {
+                publish(others, "amq.topic", "mill.secret", "secret");
+            }
+            assertThat(drain(channel, "own")).isEmpty();
+            assertThat(channel.messageCount("own")).isZero();
+
+            publish(others, "amq.topic", "mill.line", "open");
+            assertThat(drain(channel, "own")).containsExactly("open");
+            assertThat(drain(channel, "durable")).containsExactly("open");
+            assertThat(drain(others, "durable")).containsExactly("secret", "secret", "secret");
+            assertThat(drain(others, "dead")).isEmpty();
+            assertThat(deniedMessages() - before).isEqualTo(3);
+        }
+    }
+
+    private double deniedMessages() {
+        return broker.administration()
+                .metrics()
+                .lines()
+                .filter(it -> it.startsWith("mortise_queue_denied_messages_total"))
+                .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
+                .sum();
+    }
+
+    @Test
     void aDeniedCatchAllTopicIsNotReadThroughAQueue() throws Exception {
         Account boss = tenant("home");
         Account bob = new Account("bob@home", "home").create(broker, "operator");
@@ -161,8 +205,12 @@ class DeniedTopicsTest extends TenantFixture {
     }
 
     private String preview(Account account, String queue) {
+        return get(account, "/queues/" + queue + "/messages");
+    }
+
+    private String get(Account account, String path) {
         try {
-            return call(account, 200, "GET", "/queues/" + queue + "/messages", "");
+            return call(account, 200, "GET", path, "");
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -449,13 +497,15 @@ class DeniedTopicsTest extends TenantFixture {
             publish(channel, "amq.topic", "salaries.may", "secret");
             awaitResponse(root, messages, "secret");
             awaitResponse(ivy, "/connectors/of-ivy", "FAILED");
-            assertThat(call(ivy, 200, "GET", "/connectors/of-ivy", "")).contains("may now hold copies");
+            assertThat(call(ivy, 200, "GET", "/connectors/of-ivy", ""))
+                    .contains("may now hold copies");
             assertThat(preview(root, "billing")).contains("secret");
             assertThat(preview(ivy, "billing")).doesNotContain("secret");
             call(ivy, 403, "PATCH", "/connectors/of-ivy", unguard);
             call(ivy, 200, "POST", "/connectors/of-ivy/restart", "");
             awaitResponse(ivy, "/connectors/of-ivy", "FAILED");
-            assertThat(call(root, 200, "GET", "/messages?topic=copied", "")).doesNotContain("secret");
+            assertThat(call(root, 200, "GET", "/messages?topic=copied", ""))
+                    .doesNotContain("secret");
 
             call(root, 200, "PATCH", "/connectors/of-ivy", unguard);
             awaitResponse(root, "/messages?topic=copied", "secret");
@@ -464,8 +514,8 @@ class DeniedTopicsTest extends TenantFixture {
         }
     }
 
-    private void awaitResponse(Account account, String path, String text) throws Exception {
-        Await.until(text + " in " + path, () -> call(account, 200, "GET", path, "").contains(text));
+    private void awaitResponse(Account account, String path, String text) {
+        Await.until(text + " in " + path, () -> get(account, path).contains(text));
     }
 
     @Test
@@ -521,7 +571,16 @@ class DeniedTopicsTest extends TenantFixture {
         String message = "{'topic': '%s', 'value': 'text'}";
         call(user, 403, "POST", "/messages", message.formatted(address));
         call(user, 200, "POST", "/messages", message.formatted(open));
-        assertThat(call(user, 200, "GET", "/rules/check?user=" + name + "&operation=write&resource=topic&name=" + address, ""))
+        assertThat(
+                        call(
+                                user,
+                                200,
+                                "GET",
+                                "/rules/check?user="
+                                        + name
+                                        + "&operation=write&resource=topic&name="
+                                        + address,
+                                ""))
                 .contains("can reach a denied queue or exchange");
 
         String copy =
@@ -535,7 +594,9 @@ class DeniedTopicsTest extends TenantFixture {
         try (Connection writer = user.amqp(broker)) {
             Map<String, Object> toDenied = relayTo("amq.topic", sharedKey(address));
             assertThatThrownBy(
-                            () -> writer.createChannel().queueDeclare("", false, true, true, toDenied))
+                            () ->
+                                    writer.createChannel()
+                                            .queueDeclare("", false, true, true, toDenied))
                     .hasStackTraceContaining("is denied to write the queue or exchange");
             writer.createChannel()
                     .queueDeclare("", false, true, true, relayTo("amq.topic", sharedKey(open)));

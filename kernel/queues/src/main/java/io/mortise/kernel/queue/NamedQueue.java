@@ -214,6 +214,11 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     @Override
+    public void dropUnreadable() {
+        state().dropUnreadable();
+    }
+
+    @Override
     public QueueConsumer consumeSelected(
             ConsumerSpec consumer,
             QueueListener listener,

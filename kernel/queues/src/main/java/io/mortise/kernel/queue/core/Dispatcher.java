@@ -57,6 +57,7 @@ public final class Dispatcher implements CatchUpRequests.Host {
     private boolean pausing;
     private boolean trimming;
     private boolean warnedOfDeathOrder;
+    private boolean warnedOfUnreadable;
 
     Dispatcher(QueueState queue, Consumers consumers) {
         this.queue = queue;
@@ -385,9 +386,13 @@ public final class Dispatcher implements CatchUpRequests.Host {
     }
 
     /**
-     * Skips a message that no consumer accepts, and returns true if so. The message stays ready.
+     * Skips a message that no consumer accepts, and returns true if so. The message stays ready,
+     * unless the queue drops such messages.
      */
     public boolean skip(ReadyQueue line, RecordView record) {
+        if (dropIfUnreadable(line, record)) {
+            return true;
+        }
         if (!queue.isFifo() || !consumers.room()) {
             return false;
         }
@@ -400,6 +405,25 @@ public final class Dispatcher implements CatchUpRequests.Host {
             skipped = new SkippedMessages(queue.executor(), queue.owner().toString(), queue::ended);
         }
         skipped.add(line, record);
+        return true;
+    }
+
+    /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. Returns true if it was dropped. */
+    boolean dropIfUnreadable(ReadyQueue line, RecordView record) {
+        if (!queue.dropsUnreadable() || !consumers.anyRefuses(record)) {
+            return false;
+        }
+        if (!warnedOfUnreadable) {
+            warnedOfUnreadable = true;
+            LOG.warn(
+                    "The only user of {} may not read a message to '{}'. The queue drops such"
+                            + " messages (mortise_queue_denied_messages_total)",
+                    queue.owner(),
+                    record.address());
+        }
+        queue.counters().denied.add(1);
+        line.remove(record.offset());
+        line.source().done(record.offset());
         return true;
     }
 

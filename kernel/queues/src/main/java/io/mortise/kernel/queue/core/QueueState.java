@@ -79,6 +79,7 @@ public final class QueueState {
     private volatile long uncommittedFrom = StoredQueue.COMMITTED_ONLY;
     private boolean ageRequested;
     private boolean ended;
+    private volatile boolean dropsUnreadable;
 
     public QueueState(
             Owner owner,
@@ -389,5 +390,14 @@ public final class QueueState {
             }
             oldest.dropOldest();
         }
+    }
+
+    /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. May be called by any thread. */
+    public void dropUnreadable() {
+        dropsUnreadable = true;
+    }
+
+    boolean dropsUnreadable() {
+        return dropsUnreadable;
     }
 }

@@ -148,7 +148,7 @@ final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
         }
         AttachedConsumer next = nextMember(record);
         if (next == null) {
-            return passIfUnreadable(record);
+            return queue.dispatcher().dropIfUnreadable(line, record) || passIfUnreadable(record);
         }
         if (!consumers().give(next, source, record)) {
             return false;

@@ -29,6 +29,9 @@ public final class QueueCounters implements AutoCloseable {
     /** Messages that were deleted from their topics before they were delivered. */
     public final Counter overtaken;
 
+    /** Messages that a queue dropped because its only user may not read them. */
+    public final Counter denied;
+
     /** See {@code QueueRegistry.recoveryBytes}. */
     public final LongAdder recoveryBytes = new LongAdder();
 
@@ -79,6 +82,11 @@ public final class QueueCounters implements AutoCloseable {
                 metrics.counter(
                         "mortise_queue_overtaken_messages_total",
                         "Messages deleted from their topics before they were delivered");
+        denied =
+                metrics.counter(
+                        "mortise_queue_denied_messages_total",
+                        "Messages that an exclusive queue dropped because its user may not read"
+                                + " them");
         gauges =
                 List.of(
                         metrics.gauge(

@@ -1,0 +1,47 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueOptions;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Queues that drop the messages that their consumers may not read. */
+class UnreadableMessagesTest {
+    private final QueueWorld world = new QueueWorld();
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "n >= 0")
+    void onlyUnreadableMessagesAreDropped(@Nullable String selector) {
+        world.topics.add("t", 2);
+        Queue queue = world.declare("q", false, QueueOptions.DEFAULT, "t/#");
+        queue.dropUnreadable();
+        world.publishedNumbers("t/secret", 0, 3);
+        world.publishedNumbers("t/open", 3, 5);
+        var consumer =
+                new TestConsumer(
+                        queue,
+                        new ConsumerSpec(world.loop, 1, 0, true),
+                        it -> it.address().toString().equals("t/open"),
+                        selector);
+        world.run(10);
+        assertThat(consumer.payloads()).containsExactly("3");
+        assertThat(world.counts(queue).ready()).isOne();
+
+        world.publishedNumbers("t/secret", 5, 7);
+        consumer.consumer.prefetch(10);
+        world.run(10);
+        assertThat(consumer.payloads()).containsExactly("3", "4");
+        assertThat(world.counts(queue).ready()).isZero();
+        assertThat(world.metrics.count("mortise_queue_denied_messages_total")).isEqualTo(5);
+        assertThat(world.metrics.count("mortise_queue_dead_messages_total")).isZero();
+    }
+}

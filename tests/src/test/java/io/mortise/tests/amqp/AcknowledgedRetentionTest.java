@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
@@ -44,6 +45,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -238,6 +240,41 @@ class AcknowledgedRetentionTest {
         set("mqtt", "retention.mode", "acknowledged");
         Await.until(
                 "both are freed", () -> log("old").sizeInBytes() + log("mqtt").sizeInBytes() == 0);
+    }
+
+    @Test
+    @SingleNode("A subscriber on another node counts as another reader")
+    void aWildcardSubscriberSuspendsTheDeletionOnlyUntilItLeaves() throws Exception {
+        for (String name : List.of("seen", "named", "forced")) {
+            declare(name, name);
+        }
+        set("forced", "retention.mode", "acknowledged");
+        Mqtt5BlockingClient watcher =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.broker().port("mqtt"))
+                        .buildBlocking();
+        watcher.connect();
+        try (var inbox = watcher.publishes(MqttGlobalPublishFilter.ALL)) {
+            for (String filter : List.of("+/seen", "amq.exchange.named/#")) {
+                watcher.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
+            }
+            for (String name : List.of("seen", "named")) {
+                passThrough(name);
+                assertThat(inbox.receive(60, TimeUnit.SECONDS)).isPresent();
+            }
+            for (int i = 1; i <= 3; i++) {
+                long end = i;
+                passThrough("forced");
+                Await.until("a pass has run", () -> log("forced").logStartOffset() == end);
+            }
+            assertThat(log("seen").logStartOffset()).isZero();
+        } finally {
+            watcher.disconnect();
+        }
+        Await.until("the deletion resumes", () -> log("seen").logStartOffset() == 1);
+        assertThat(mode("seen")).isEqualTo("auto");
+        assertThat(mode("named")).isEqualTo("limits");
     }
 
     /** Runs until a pass has emptied another topic, with the plugin absent. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -71,6 +72,10 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private final DeliveryServices services;
     private final QueueRegistry queues;
     private final OtherReaders readers;
+
+    /** The tenants for which the wait for a wildcard subscriber has been logged. */
+    private final Set<TenantId> suspended = ConcurrentHashMap.newKeySet();
+
     private final Predicate<TenantId> isFull;
     private final long periodNanos;
     private final Executor lane;
@@ -278,7 +283,28 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private boolean mayReclaim(Topic topic) {
         return !closed
                 && !readers.noticed(topic)
-                && RetentionMode.inForce(topic) != RetentionMode.LIMITS;
+                && RetentionMode.inForce(topic) != RetentionMode.LIMITS
+                && !awaitsWildcardSubscriber(topic);
+    }
+
+    /**
+     * A wildcard subscriber may not have read the acknowledged messages yet. Unlike other readers,
+     * it leaves the mode as it is, so that deletion resumes when it has left.
+     */
+    private boolean awaitsWildcardSubscriber(Topic topic) {
+        TenantId tenant = topic.tenant();
+        if (!services.filters().hasWildcardSubscription(tenant)) {
+            suspended.remove(tenant);
+            return false;
+        }
+        boolean waits = RetentionMode.inForce(topic) == RetentionMode.AUTO;
+        if (waits && suspended.add(tenant)) {
+            LOG.info(
+                    "Topics of tenant '{}' with retention.mode=auto keep acknowledged messages"
+                            + " while a client subscribes to a filter that begins with a wildcard",
+                    tenant.name());
+        }
+        return waits;
     }
 
     /** Reads an extent again only when half of what was needed last time has been acknowledged. */

@@ -9,6 +9,8 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
@@ -25,6 +27,9 @@ public final class SubscribedFilters {
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(1 << INDEX_BITS);
 
+    /** The exact number of the sessions' filters that begin with a wildcard, if there are any. */
+    private final Map<TenantId, Integer> wildcardSubscriptions = new ConcurrentHashMap<>();
+
     public void add(TenantId tenant, AddressFilter filter) {
         count(tenant, filter, 1);
     }
@@ -32,6 +37,16 @@ public final class SubscribedFilters {
     /** Removes a filter that was added. */
     public void remove(TenantId tenant, AddressFilter filter) {
         count(tenant, filter, -1);
+    }
+
+    /** Counts a filter of a session that begins with a wildcard, or with -1 its removal. */
+    public void countWildcardSubscriptions(TenantId tenant, int change) {
+        wildcardSubscriptions.merge(tenant, change, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
+    /** Returns true if a session that is online on this node may be reading any topic. */
+    public boolean hasWildcardSubscription(TenantId tenant) {
+        return wildcardSubscriptions.containsKey(tenant);
     }
 
     private void count(TenantId tenant, AddressFilter filter, int change) {

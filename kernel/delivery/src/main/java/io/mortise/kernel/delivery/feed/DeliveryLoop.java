@@ -66,9 +66,19 @@ public final class DeliveryLoop {
         this.services = services;
         this.tenant = tenant;
         this.turn = turn;
-        this.reader = new LogReader(turn, services.scheduler(), sees == Visibility.SEQUENCED);
+        this.reader = new LogReader(turn, services.scheduler(), this::isReadByName);
         this.runner = new FeedRunner(this, services.order());
         this.feeds = new Feeds(this, services.topics());
+    }
+
+    /** Returns true if the subscribers of this loop are sessions, and false if they are queues. */
+    boolean servesSessions() {
+        return sees == Visibility.SEQUENCED;
+    }
+
+    /** A session whose filter only begins with a wildcard does not change a topic's retention. */
+    private boolean isReadByName(Partition partition) {
+        return servesSessions() && feeds.hasFilterNaming(partition.topic());
     }
 
     /** Returns the tenant whose topics this loop reads. */

@@ -76,7 +76,7 @@ public final class Feeds implements Topics.TopicListener {
         }
         filters++;
         if (TopicSelection.isWildcard(first)) {
-            wildcards++;
+            countWildcards(1);
         } else {
             literal.merge(first, 1, Integer::sum);
         }
@@ -88,6 +88,18 @@ public final class Feeds implements Topics.TopicListener {
             changes = topics.onChange(owner.turn().loop(), this);
             owner.services().order().register(owner.tenant(), owner.runner());
         }
+    }
+
+    private void countWildcards(int change) {
+        wildcards += change;
+        if (owner.servesSessions()) {
+            owner.services().filters().countWildcardSubscriptions(owner.tenant(), change);
+        }
+    }
+
+    /** Returns true if a filter selects a topic other than by a wildcard. */
+    boolean hasFilterNaming(Topic topic) {
+        return literal.containsKey(topic.name()) || topic.name().equals(TopicNames.CATCH_ALL);
     }
 
     private void open(String first) {
@@ -115,7 +127,7 @@ public final class Feeds implements Topics.TopicListener {
         }
         filters--;
         if (TopicSelection.isWildcard(first)) {
-            wildcards--;
+            countWildcards(-1);
             if (wildcards == 0) {
                 closeUnwanted();
             }

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Reads batches into memory without blocking the calling event loop. */
 public final class LogReader {
@@ -55,7 +56,7 @@ public final class LogReader {
 
     private final LoopTurn turn;
     private final Scheduler scheduler;
-    private final boolean forClients;
+    private final Predicate<Partition> forClients;
 
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
@@ -99,6 +100,11 @@ public final class LogReader {
      *     retention
      */
     public LogReader(LoopTurn turn, Scheduler scheduler, boolean forClients) {
+        this(turn, scheduler, forClients ? _ -> true : _ -> false);
+    }
+
+    /** Creates a reader whose polls count as such evidence only for the selected partitions. */
+    public LogReader(LoopTurn turn, Scheduler scheduler, Predicate<Partition> forClients) {
         this.forClients = forClients;
         this.turn = turn;
         this.scheduler = scheduler;
@@ -125,7 +131,7 @@ public final class LogReader {
     public @Nullable FetchedBatches poll(
             Partition partition, long offset, int maxBytes, Visibility seen) {
         FetchedBatches batches =
-                forClients
+                forClients.test(partition)
                         ? partition.readCached(offset, maxBytes, seen)
                         : UnwatchedReads.readCached(partition, offset, maxBytes, seen);
         if (batches == null || inMemory(batches)) {

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -32,19 +31,10 @@ import java.util.stream.Collectors;
  * message is seen or written, and if an allowed request is refused.
  *
  * <p>The property {@code mortise.access.seeds} sets the number of seeds, and {@code --seed} the
- * first one. With {@code mortise.access.strict=true}, the known differences fail the test too.
+ * first one.
  */
 @Tag("no-rerun")
 class AccessModelTest {
-    /**
-     * The requirements that the broker does not meet yet. Their cases are generated and counted,
-     * but do not fail the test. Remove an entry with the change that meets it.
-     */
-    private static final Set<Clause> KNOWN_DIFFERENCES =
-            Set.of(
-                    Clause.EXCLUSIVE_QUEUE_DROPS_DENIED,
-                    Clause.WILDCARD_LEAVES_RETENTION);
-
     private static final long FIRST_SEED = 1;
     private static final int DEFAULT_SEEDS = 2;
     private static final int SEEDS =
@@ -59,9 +49,7 @@ class AccessModelTest {
     private static final int REPORTED_DIFFERENCES = 20;
 
     private final List<String> failures = new ArrayList<>();
-    private final Findings findings =
-            new Findings(
-                    Boolean.getBoolean("mortise.access.strict") ? Set.of() : KNOWN_DIFFERENCES);
+    private final Findings findings = new Findings();
 
     @Test
     void everyPathDecidesAsTheModel(@TempDir Path folder) throws Exception {
@@ -76,7 +64,6 @@ class AccessModelTest {
             }
         }
         System.out.println("Comparisons: " + findings.checks());
-        System.out.println("Known differences: " + findings.tolerated());
         assertNoFailures();
         if (first == FIRST_SEED && SEEDS >= DEFAULT_SEEDS) {
             assertThat(findings.checks())

@@ -114,7 +114,9 @@ final class AmqpPath implements AccessPath {
                         reader);
     }
 
-    /** What remains in a drained exclusive queue are messages that its user may not read. */
+    /**
+     * Checks that a drained exclusive queue is empty, so that it has dropped the denied messages.
+     */
     private void checkNothingIsKept(String queue, String filter) throws Exception {
         long[] count = new long[1];
         client.drain(queue);

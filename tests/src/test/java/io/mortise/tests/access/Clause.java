@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.access;
 
-/** A requirement that a verdict names, so that a known difference can be told from a new one. */
+/** The specific access requirements. A failure report names the one that the broker violated. */
 enum Clause {
     /** An internal topic that holds no copies can be read despite a denial of another topic. */
     TOPIC_WITHOUT_COPIES_STAYS_OPEN,

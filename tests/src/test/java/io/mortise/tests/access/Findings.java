@@ -7,31 +7,19 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Compares what the broker did with the model's verdicts, and collects the differences. */
 final class Findings {
-    private final Set<Clause> knownDifferences;
     private final List<String> differences = new ArrayList<>();
-    private final Map<Clause, Integer> tolerated = new EnumMap<>(Clause.class);
     private final Map<String, Map<Verdict.Decision, Integer>> checks = new TreeMap<>();
-
-    Findings(Set<Clause> knownDifferences) {
-        this.knownDifferences = knownDifferences;
-    }
 
     /** Compares one outcome: a request was accepted, or a message was seen or written. */
     void check(String path, Verdict verdict, boolean happened, Supplier<String> description) {
         checks.computeIfAbsent(path, _ -> new EnumMap<>(Verdict.Decision.class))
                 .merge(verdict.decision(), 1, Integer::sum);
-        if (verdict.decision() != (happened ? Verdict.Decision.DENY : Verdict.Decision.ALLOW)) {
-            return;
-        }
-        if (isKnown(verdict)) {
-            tolerated.merge(verdict.clause(), 1, Integer::sum);
-        } else {
+        if (verdict.decision() == (happened ? Verdict.Decision.DENY : Verdict.Decision.ALLOW)) {
             differences.add(
                     "%s by %s: %s%s"
                             .formatted(
@@ -40,15 +28,6 @@ final class Findings {
                                     description.get(),
                                     verdict.clause() == null ? "" : " [" + verdict.clause() + "]"));
         }
-    }
-
-    /** Returns true if the test fails unless the access happens, so that it is worth a wait. */
-    boolean isRequired(Verdict verdict) {
-        return verdict.decision() == Verdict.Decision.ALLOW && !isKnown(verdict);
-    }
-
-    private boolean isKnown(Verdict verdict) {
-        return verdict.clause() != null && knownDifferences.contains(verdict.clause());
     }
 
     boolean hasDifferences() {
@@ -65,10 +44,5 @@ final class Findings {
     /** Returns the number of comparisons for each path and decision. */
     Map<String, Map<Verdict.Decision, Integer>> checks() {
         return Collections.unmodifiableMap(checks);
-    }
-
-    /** Returns how often each known difference occurred. */
-    Map<Clause, Integer> tolerated() {
-        return Collections.unmodifiableMap(tolerated);
     }
 }

@@ -60,9 +60,7 @@ final class Probes {
         Map<String, Verdict> verdicts = new TreeMap<>();
         selected.forEach(it -> verdicts.merge(it.mark(), model.apply(it), Verdict::or));
         List<String> required =
-                verdicts.keySet().stream()
-                        .filter(it -> findings.isRequired(verdicts.get(it)))
-                        .toList();
+                verdicts.keySet().stream().filter(it -> verdicts.get(it).isRequired()).toList();
         Set<String> seen = await(reader, required);
         seen.forEach(it -> verdicts.putIfAbsent(it, Verdict.DENY));
         verdicts.forEach(
@@ -96,7 +94,7 @@ final class Probes {
                 Stream.concat(Topology.TOPICS.stream(), Stream.of("sync", "out")).toList();
         List<String> required =
                 writes.stream()
-                        .filter(it -> findings.isRequired(it.verdict()))
+                        .filter(it -> it.verdict().isRequired())
                         .map(it -> TenantOwner.place(it.mark(), it.address()))
                         .toList();
         Set<String> places = await(() -> owner.stored(topics), required);

@@ -25,7 +25,7 @@ final class ReferenceModel {
         this.topology = topology;
     }
 
-    /** What no rule allows is refused, and a rule that denies wins. */
+    /** Returns true if a rule allows the operation and no rule denies it. */
     boolean allows(User user, String operation, Kind kind, String name) {
         return !denies(user, operation, kind, name)
                 && rules(user, true, operation, kind).anyMatch(it -> it.matches(user, name));
@@ -191,7 +191,9 @@ final class ReferenceModel {
         } else {
             denied = false;
         }
-        return denied ? Verdict.denyBy(Clause.DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC) : Verdict.ALLOW;
+        return denied
+                ? Verdict.denyBy(Clause.DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC)
+                : Verdict.ALLOW;
     }
 
     private boolean deniesAnyWrite(User user, Kind kind) {

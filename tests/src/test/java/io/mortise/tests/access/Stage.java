@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 
-/** What the paths of one scenario share. */
+/** The broker, model and test data that all access paths of one scenario use. */
 record Stage(
         EmbeddedBroker broker,
         HttpClient http,

@@ -5,7 +5,7 @@ package io.mortise.tests.access;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the reference model requires of a request or a message.
+ * The reference model's decision about a request or a message.
  *
  * @param clause the only requirement from which the decision follows, or null if it follows from
  *     the basic rules
@@ -33,6 +33,11 @@ record Verdict(Decision decision, @Nullable Clause clause) {
 
     static Verdict denyBy(Clause clause) {
         return new Verdict(Decision.DENY, clause);
+    }
+
+    /** Returns true if the test fails unless the access happens, so that it is worth a wait. */
+    boolean isRequired() {
+        return decision == Decision.ALLOW;
     }
 
     /** Returns the stricter verdict, for an access that needs both. */

@@ -34,7 +34,7 @@ public record ConnectorServices(
         Formats formats,
         RetainedRecords retained,
         WriteCounter writes,
-            BiPredicate<TenantId, String> isCopyFree) {
+        BiPredicate<TenantId, String> isCopyFree) {
     /** Counts the records that sources and processors append. Thread-safe. */
     @FunctionalInterface
     public interface WriteCounter {
@@ -66,7 +66,7 @@ public record ConnectorServices(
                 new Formats(),
                 retained,
                 writes,
- isCopyFree);
+                isCopyFree);
     }
 
     /**

@@ -80,7 +80,8 @@ final class LatestRecords {
                         scheduler,
                         LogPosition.at(from),
                         null,
-                        selection, CopyGuard.NONE, // A trial is authorized again afterwards.
+                        selection,
+                        CopyGuard.NONE, // A trial is authorized again afterwards.
                         SinkReader.FETCH_BYTES);
         int found = 0;
         while (reader.position().offset() < to && reader.needsRead()) {

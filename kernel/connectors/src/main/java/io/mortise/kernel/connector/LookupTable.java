@@ -144,7 +144,8 @@ final class LookupTable {
                                     group.services().scheduler(),
                                     start,
                                     null,
-                                    null, CopyGuard.of(group),
+                                    null,
+                                    CopyGuard.of(group),
                                     fetchBytes)));
         }
         return "";

@@ -128,7 +128,8 @@ final class SinkReaders implements AutoCloseable {
                             group.services().scheduler(),
                             position,
                             of,
-                            selection, CopyGuard.of(group),
+                            selection,
+                            CopyGuard.of(group),
                             fetchBytes);
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);

@@ -207,7 +207,8 @@ final class SupersededLetters {
                         group.services().scheduler(),
                         LogPosition.at(start),
                         null,
-                        selection, CopyGuard.of(group),
+                        selection,
+                        CopyGuard.of(group),
                         SinkReader.FETCH_BYTES);
         while (reader.position().offset() < end && reader.needsRead()) {
             if (Thread.interrupted()) {

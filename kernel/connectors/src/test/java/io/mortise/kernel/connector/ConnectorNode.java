@@ -192,7 +192,7 @@ final class ConnectorNode implements AutoCloseable {
                         memory,
                         new RetainedRecords(() -> null, scheduler),
                         (_, _, _) -> {},
- (_, _) -> true);
+                        (_, _) -> true);
         runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
     }
 

@@ -332,7 +332,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
         if (operation == Operation.WRITE
                 && !principal.isBroker()
-                && grants.rules.mayDenyDestinationOfTopics(principal, grants.groups, host, prefix)) {
+                && grants.rules.mayDenyDestinationOfTopics(
+                        principal, grants.groups, host, prefix)) {
             return false;
         }
         MetadataImage image = metadata.image();

@@ -22,10 +22,7 @@ import java.util.stream.Stream;
  *     denial of a part of a topic, so nothing follows from it
  * @param exceptions the allowing rules that name such topics
  */
-record CopyRules(
-        RuleMatcher ofAddresses,
-        RuleMatcher ofTopics,
-        RuleMatcher exceptions) {
+record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exceptions) {
     /** The prefix of AMQP's own topics. */
     static final String AMQP = "amq.";
 
@@ -43,10 +40,7 @@ record CopyRules(
     private static final String EXCLUSION = "^(?!amq\\.)";
 
     private static final CopyRules NONE =
-            new CopyRules(
-                    RuleMatcher.NONE,
-                    RuleMatcher.NONE,
-                    RuleMatcher.NONE);
+            new CopyRules(RuleMatcher.NONE, RuleMatcher.NONE, RuleMatcher.NONE);
 
     /** Compiles rules that allow or deny reading. */
     static CopyRules of(List<AccessRule> rules) {

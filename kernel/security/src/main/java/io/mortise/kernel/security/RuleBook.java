@@ -94,7 +94,8 @@ final class RuleBook {
                 int operation,
                 String name) {
             ResourceType type = TopicOwner.typeOf(name);
-            if (!name.startsWith(CopyRules.AMQP) || !deniesAny(user, memberOf, host, operation, type)) {
+            if (!name.startsWith(CopyRules.AMQP)
+                    || !deniesAny(user, memberOf, host, operation, type)) {
                 return false;
             }
             String owner = TopicOwner.of(name).name();
@@ -102,7 +103,9 @@ final class RuleBook {
                     || matches(Effect.DENY, user, memberOf, host, client, operation, type, owner);
         }
 
-        /** Returns true if a write to a topic or an address can reach a denied queue or exchange. */
+        /**
+         * Returns true if a write to a topic or an address can reach a denied queue or exchange.
+         */
         boolean deniesDestination(
                 Principal user,
                 List<String> memberOf,
@@ -125,19 +128,33 @@ final class RuleBook {
         boolean deniesDefaultExchange(
                 Principal user, List<String> memberOf, String host, @Nullable Client client) {
             return matches(
-                    Effect.DENY, user, memberOf, host, client, WRITE, ResourceType.EXCHANGE, TopicOwner.DEFAULT_EXCHANGE);
+                    Effect.DENY,
+                    user,
+                    memberOf,
+                    host,
+                    client,
+                    WRITE,
+                    ResourceType.EXCHANGE,
+                    TopicOwner.DEFAULT_EXCHANGE);
         }
 
         /** Returns true if the operation is denied on any resource of a type. */
         boolean deniesAny(
-                Principal user, List<String> memberOf, String host, int operation, ResourceType type) {
+                Principal user,
+                List<String> memberOf,
+                String host,
+                int operation,
+                ResourceType type) {
             boolean found =
                     ofUser(user.name()).matcher(Effect.DENY, type).concerns(operation, host)
                             || ofUser(RulePrincipals.EVERYONE)
                                     .matcher(Effect.DENY, type)
                                     .concerns(operation, host);
             for (int i = 0; !found && i < memberOf.size(); i++) {
-                found = ofGroup(memberOf.get(i)).matcher(Effect.DENY, type).concerns(operation, host);
+                found =
+                        ofGroup(memberOf.get(i))
+                                .matcher(Effect.DENY, type)
+                                .concerns(operation, host);
             }
             return found;
         }

@@ -10,8 +10,8 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.connector.ConnectorRuntime;
-import io.mortise.kernel.connector.CopyGuard;
 import io.mortise.kernel.connector.ConnectorStatus;
+import io.mortise.kernel.connector.CopyGuard;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -51,10 +51,7 @@ final class ConnectorRoutes {
         ConnectorRoutes routes = new ConnectorRoutes(connectors);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
-                "POST",
-                "/connectors",
-                Right.CHECKED_BY_HANDLER,
-                routes.defining(routes::create));
+                "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
         router.route(
                 "POST",
                 "/connectors/validate",

@@ -13,7 +13,6 @@ import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.NodeCore;
@@ -23,6 +22,7 @@ import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.runtime.ConfinedFiles;
+import io.mortise.kernel.security.CopyFreeTopics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,7 @@ public final class ConnectorService implements NodeService {
                                                 : null,
                                 environment.scheduler()),
                         node.writers()::add,
- new CopyFreeTopics(metadata)::contains);
+                        new CopyFreeTopics(metadata)::contains);
         var secrets =
                 new SecretReferences(
                         new ConfinedFiles(node.secretDirectories()),

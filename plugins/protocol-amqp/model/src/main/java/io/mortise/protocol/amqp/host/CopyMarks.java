@@ -87,9 +87,7 @@ final class CopyMarks {
         return replace(key, NONE.equals(find(key)) ? NONE : null, SOME);
     }
 
-    /**
-     * Removes the marks of topics that two successive sweeps find deleted.
-     */
+    /** Removes the marks of topics that two successive sweeps find deleted. */
     void sweep(Predicate<Key> isDeleted) {
         snapshot()
                 .forEach(

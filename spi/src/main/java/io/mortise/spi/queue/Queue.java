@@ -83,12 +83,16 @@ public interface Queue {
     }
 
     /**
-     * Makes the queue drop each message that one of its consumers {@linkplain #consumeReadable may
-     * not read}, instead of keeping it for others. Such a message is counted, and does not become a
-     * dead letter. This is meant for a queue whose consumers all have the same rights, and is not
-     * stored across a restart of the broker.
+     * Makes a queue with a single user drop the messages that this user may not read, instead of
+     * keeping them for other consumers. A message is tested when it arrives, and again if no
+     * consumer takes it. Dropped messages are counted, and do not become dead letters. The test is
+     * not stored across a restart of the broker.
+     *
+     * @param readable as for {@link #consumeReadable}
      */
-    default void dropUnreadable() {} // default for a broker without access rules
+    default void dropUnreadable(Predicate<StoredMessage> readable) {
+        // default for a broker without access rules
+    }
 
     /**
      * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead

@@ -140,8 +140,8 @@ class DeniedTopicsTest extends TenantFixture {
             for (int i = 0; i < 3; i++) {
                 publish(others, "amq.topic", "mill.secret", "secret");
             }
-            assertThat(drain(channel, "own")).isEmpty();
             assertThat(channel.messageCount("own")).isZero();
+            assertThat(drain(channel, "own")).isEmpty();
 
             publish(others, "amq.topic", "mill.line", "open");
             assertThat(drain(channel, "own")).containsExactly("open");

@@ -214,8 +214,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     @Override
-    public void dropUnreadable() {
-        state().dropUnreadable();
+    public void dropUnreadable(Predicate<StoredMessage> readable) {
+        state().dropUnreadable(readable);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.mortise.kernel.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueOptions;
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Queues that drop the messages that their consumers may not read. */
 class UnreadableMessagesTest {
@@ -23,15 +28,18 @@ class UnreadableMessagesTest {
     void onlyUnreadableMessagesAreDropped(@Nullable String selector) {
         world.topics.add("t", 2);
         Queue queue = world.declare("q", false, QueueOptions.DEFAULT, "t/#");
-        queue.dropUnreadable();
-        world.publishedNumbers("t/secret", 0, 3);
+        Set<String> denied = new HashSet<>(Set.of("t/secret"));
+        Predicate<StoredMessage> readable = it -> !denied.contains(it.address().toString());
+        queue.dropUnreadable(readable);
+        world.publishedNumbers("t/secret", 0, 2);
+        assertThat(world.counts(queue).ready()).as("without a consumer").isZero();
+
+        world.publishedNumbers("t/later", 2, 3);
+        assertThat(world.counts(queue).ready()).isOne();
+        denied.add("t/later");
         world.publishedNumbers("t/open", 3, 5);
-        var consumer =
-                new TestConsumer(
-                        queue,
-                        new ConsumerSpec(world.loop, 1, 0, true),
-                        it -> it.address().toString().equals("t/open"),
-                        selector);
+        var spec = new ConsumerSpec(world.loop, 1, 0, true);
+        var consumer = new TestConsumer(queue, spec, readable, selector);
         world.run(10);
         assertThat(consumer.payloads()).containsExactly("3");
         assertThat(world.counts(queue).ready()).isOne();

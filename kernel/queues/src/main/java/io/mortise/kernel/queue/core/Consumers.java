@@ -337,16 +337,6 @@ public final class Consumers {
         return true;
     }
 
-    /** Returns true if an attached consumer may not read the message. */
-    boolean anyRefuses(RecordView record) {
-        for (int i = 0; i < all.size(); i++) {
-            if (!all.get(i).accepts(record)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     void skipped(RecordView record) {
         for (int i = 0; i < all.size(); i++) {
             all.get(i).skipped(record);

@@ -57,7 +57,6 @@ public final class Dispatcher implements CatchUpRequests.Host {
     private boolean pausing;
     private boolean trimming;
     private boolean warnedOfDeathOrder;
-    private boolean warnedOfUnreadable;
 
     Dispatcher(QueueState queue, Consumers consumers) {
         this.queue = queue;
@@ -408,20 +407,11 @@ public final class Dispatcher implements CatchUpRequests.Host {
         return true;
     }
 
-    /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. Returns true if it was dropped. */
+    /** Drops a ready message that was denied after its arrival, and returns true if so. */
     boolean dropIfUnreadable(ReadyQueue line, RecordView record) {
-        if (!queue.dropsUnreadable() || !consumers.anyRefuses(record)) {
+        if (!queue.drops(record)) {
             return false;
         }
-        if (!warnedOfUnreadable) {
-            warnedOfUnreadable = true;
-            LOG.warn(
-                    "The only user of {} may not read a message to '{}'. The queue drops such"
-                            + " messages (mortise_queue_denied_messages_total)",
-                    queue.owner(),
-                    record.address());
-        }
-        queue.counters().denied.add(1);
         line.remove(record.offset());
         line.source().done(record.offset());
         return true;

@@ -5,6 +5,7 @@ package io.mortise.kernel.queue.core;
 
 import io.mortise.kernel.delivery.feed.CatchUpReader;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.count.ArrivalStats;
 import io.mortise.kernel.queue.count.QueueCounters;
 import io.mortise.kernel.queue.count.QueueLimits;
@@ -15,6 +16,7 @@ import io.mortise.kernel.queue.offset.OffsetTable;
 import io.mortise.kernel.queue.store.QueueEvents;
 import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
@@ -28,6 +30,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Owns the state that all partitions of one queue share: its declaration, start offsets, counts and
@@ -79,7 +82,9 @@ public final class QueueState {
     private volatile long uncommittedFrom = StoredQueue.COMMITTED_ONLY;
     private boolean ageRequested;
     private boolean ended;
-    private volatile boolean dropsUnreadable;
+
+    /** Null unless the queue drops unreadable messages. */
+    private volatile @Nullable UnreadableMessages unreadable;
 
     public QueueState(
             Owner owner,
@@ -393,11 +398,13 @@ public final class QueueState {
     }
 
     /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. May be called by any thread. */
-    public void dropUnreadable() {
-        dropsUnreadable = true;
+    public void dropUnreadable(Predicate<StoredMessage> readable) {
+        unreadable = new UnreadableMessages(this, readable);
     }
 
-    boolean dropsUnreadable() {
-        return dropsUnreadable;
+    /** Returns true, and counts the message, if the caller must drop it as unreadable. */
+    public boolean drops(RecordView record) {
+        UnreadableMessages filter = unreadable;
+        return filter != null && filter.drops(record);
     }
 }

@@ -295,7 +295,7 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
         Backlog backlog = backlogs.get(feed.key());
         boolean wanted =
                 backlog != null && !early && !backlog.progress().behind() && !state.ended();
-        if (wanted && isNew(backlog, record)) {
+        if (wanted && isNew(backlog, record) && !state.drops(record)) {
             state.intake().count(record);
             backlog.active().arrive(record, true);
             if (backlog.active().isListed() && state.dispatcher().hasDemand()) {
@@ -321,6 +321,9 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
         if (wanted && isNew(backlog, record)) {
             if (backlog.progress().holdsBack(record)) {
                 return Outcome.WAIT;
+            }
+            if (state.drops(record)) {
+                return Outcome.DONE;
             }
             state.intake().count(record);
             if (backlog.progress().isRecovered(record.offset())) {

@@ -120,9 +120,6 @@ public final class DeclaredQueue {
 
     /** Wraps a queue that was just declared. */
     static DeclaredQueue of(Request wanted, Queue queue, QueueSettings settings, Clock clock) {
-        if (wanted.owner() != null) {
-            queue.dropUnreadable(); // No other connection could receive these messages.
-        }
         return new DeclaredQueue(
                 queue, wanted.autoDelete(), wanted.owner(), wanted.arguments(), settings, clock);
     }

@@ -61,6 +61,11 @@ public final class Topology {
                         made -> {
                             if (!made.created()) {
                                 checkSame(made.queue(), wanted, client, host);
+                            } else if (wanted.owner() != null) {
+                                // No other connection can receive what this user may not read.
+                                made.queue()
+                                        .queue()
+                                        .dropUnreadable(access.readable(client, wanted.name()));
                             }
                             return made;
                         });

@@ -1,0 +1,45 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.queue.core;
+
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.broker.StoredMessage;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.function.Predicate;
+
+/**
+ * Detects and counts the messages that the only user of a queue may not read. Confined to the
+ * queue's executor ({@code QueueExecutor}).
+ */
+final class UnreadableMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(UnreadableMessages.class);
+
+    private final QueueState queue;
+    private final Predicate<StoredMessage> readable;
+    private boolean warned;
+
+    UnreadableMessages(QueueState queue, Predicate<StoredMessage> readable) {
+        this.queue = queue;
+        this.readable = readable;
+    }
+
+    /** Returns true, and counts the message, if it is unreadable. */
+    boolean drops(RecordView record) {
+        if (readable.test(record)) {
+            return false;
+        }
+        queue.counters().denied.add(1);
+        if (!warned) {
+            warned = true;
+            LOG.warn(
+                    "The only user of {} may not read a message to '{}'. The queue drops such"
+                            + " messages (mortise_queue_denied_messages_total)",
+                    queue.owner(),
+                    record.address());
+        }
+        return true;
+    }
+}

@@ -41,7 +41,6 @@ final class TenantStateTest {
                     Set.of(
                             "Assignments",
                             "ClientQuotas",
-                            "CopyFreeTopics",
                             "CopyMarks",
                             "DurableTopology",
                             "GroupConfigs",

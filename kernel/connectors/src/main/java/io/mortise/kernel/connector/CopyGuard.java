@@ -37,8 +37,8 @@ public final class CopyGuard {
         this.isCopyFree = isCopyFree;
     }
 
-    static CopyGuard of(TaskGroup group) {
-        return new CopyGuard(topicsOf(group.definition()), group.services().isCopyFree());
+    static CopyGuard of(ConnectorDefinition connector, BiPredicate<TenantId, String> isCopyFree) {
+        return new CopyGuard(topicsOf(connector), isCopyFree);
     }
 
     /** Returns a definition that also guards the given topics. */

@@ -145,7 +145,7 @@ final class LookupTable {
                                     start,
                                     null,
                                     null,
-                                    CopyGuard.of(group),
+                                    group.copyGuard(),
                                     fetchBytes)));
         }
         return "";

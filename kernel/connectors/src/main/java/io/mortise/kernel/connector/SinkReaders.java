@@ -129,7 +129,7 @@ final class SinkReaders implements AutoCloseable {
                             position,
                             of,
                             selection,
-                            CopyGuard.of(group),
+                            group.copyGuard(),
                             fetchBytes);
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);

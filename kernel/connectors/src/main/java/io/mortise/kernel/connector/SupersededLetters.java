@@ -208,7 +208,7 @@ final class SupersededLetters {
                         LogPosition.at(start),
                         null,
                         selection,
-                        CopyGuard.of(group),
+                        group.copyGuard(),
                         SinkReader.FETCH_BYTES);
         while (reader.position().offset() < end && reader.needsRead()) {
             if (Thread.interrupted()) {

@@ -110,6 +110,10 @@ final class TaskGroup implements AutoCloseable {
         return services;
     }
 
+    CopyGuard copyGuard() {
+        return CopyGuard.of(definition, services.isCopyFree());
+    }
+
     /** Returns the topics that the connector reads. Only meaningful for a sink. */
     SinkTopics sinkTopics() {
         return new SinkTopics(definition, settings.broker(), services.topics());

@@ -399,7 +399,7 @@ public final class QueueState {
 
     /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. May be called by any thread. */
     public void dropUnreadable(Predicate<StoredMessage> readable) {
-        unreadable = new UnreadableMessages(this, readable);
+        unreadable = new UnreadableMessages(owner().toString(), counters().denied, readable);
     }
 
     /** Returns true, and counts the message, if the caller must drop it as unreadable. */

@@ -4,6 +4,7 @@ package io.mortise.kernel.queue.core;
 
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.plugin.Metrics.Counter;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +18,14 @@ import java.util.function.Predicate;
 final class UnreadableMessages {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableMessages.class);
 
-    private final QueueState queue;
+    private final String name;
+    private final Counter dropped;
     private final Predicate<StoredMessage> readable;
     private boolean warned;
 
-    UnreadableMessages(QueueState queue, Predicate<StoredMessage> readable) {
-        this.queue = queue;
+    UnreadableMessages(String name, Counter dropped, Predicate<StoredMessage> readable) {
+        this.name = name;
+        this.dropped = dropped;
         this.readable = readable;
     }
 
@@ -31,13 +34,13 @@ final class UnreadableMessages {
         if (readable.test(record)) {
             return false;
         }
-        queue.counters().denied.add(1);
+        dropped.add(1);
         if (!warned) {
             warned = true;
             LOG.warn(
                     "The only user of {} may not read a message to '{}'. The queue drops such"
                             + " messages (mortise_queue_denied_messages_total)",
-                    queue.owner(),
+                    name,
                     record.address());
         }
         return true;

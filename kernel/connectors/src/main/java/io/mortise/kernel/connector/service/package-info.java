@@ -5,7 +5,7 @@
  *
  * <p>Imports {@code admin}, {@code connector}, {@code connector.convert}, {@code
  * connector.settings}, {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code
- * runtime}.
+ * runtime}, {@code security}.
  */
 @NullMarked
 package io.mortise.kernel.connector.service;

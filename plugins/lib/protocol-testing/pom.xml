@@ -15,7 +15,7 @@
 
     <artifactId>mortise-protocol-testing</artifactId>
     <name>Mortise protocol testing</name>
-    <description>The test kit for protocol plugins, with an embedded broker. In no bundle.</description>
+    <description>The test kits for protocol plugins and for bundles, with an embedded broker. In no bundle.</description>
 
     <dependencies>
         <dependency>
@@ -38,6 +38,10 @@
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-buffer</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

@@ -20,15 +20,15 @@
         <!-- An SPDX licence identifier. The "mortise plugin list" command shows it. -->
         <mortise.plugin.license>Apache-2.0</mortise.plugin.license>
     </properties>
-#if( $kind == "protocol" )
 #set( $dollar = '$' )
 
     <dependencies>
+#if( $kind == "protocol" )
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connections</artifactId>
         </dependency>
-        <!-- The broker provides Netty. A plugin must not embed its own copy. -->
+        <!-- The broker provides Netty. A protocol must not embed its own copy. -->
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-common</artifactId>
@@ -49,7 +49,8 @@
             <artifactId>netty-codec-base</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- The protocol kit, with an embedded broker. -->
+#end
+        <!-- The kits that run the packaged bundle inside Felix, with an embedded broker. -->
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-protocol-testing</artifactId>
@@ -64,8 +65,8 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The kit installs the bundle, so it runs after the phase "package". -->
-                        <id>protocol-kit</id>
+                        <!-- These tests load the bundle, so they run after the phase "package". -->
+                        <id>bundle-tests</id>
                         <phase>integration-test</phase>
                         <goals>
                             <goal>test</goal>
@@ -83,5 +84,4 @@
             </plugin>
         </plugins>
     </build>
-#end
 </project>

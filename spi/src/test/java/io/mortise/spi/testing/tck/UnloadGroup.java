@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -41,11 +41,11 @@ abstract class UnloadGroup extends Group {
     /**
      * Loads a separate copy of the engine's packages, and delegates other classes to its parent.
      */
-    private static final class Loader extends URLClassLoader {
+    private static final class Loader extends ClassLoader {
         private final String own;
 
-        Loader(URL where, Class<?> provider) {
-            super(new URL[] {where}, provider.getClassLoader());
+        Loader(Class<?> provider) {
+            super(provider.getClassLoader());
             own = provider.getPackageName() + ".";
         }
 
@@ -61,10 +61,16 @@ abstract class UnloadGroup extends Group {
         }
 
         private @Nullable Class<?> ownOrNull(String name) {
-            try {
-                return findClass(name);
-            } catch (ClassNotFoundException elsewhere) {
-                return null;
+            // The parent may be a bundle's loader, whose code source is not a readable URL.
+            try (InputStream in =
+                    getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+                if (in == null) {
+                    return null;
+                }
+                byte[] bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
             }
         }
     }
@@ -104,15 +110,13 @@ abstract class UnloadGroup extends Group {
 
     private boolean useOnce() throws Exception {
         Class<?> provider = kit.provider().getClass();
-        URL where = provider.getProtectionDomain().getCodeSource().getLocation();
-        try (var loader = new Loader(where, provider)) {
-            Class<?> again = loader.loadClass(provider.getName());
-            assertThat(again.getClassLoader()).isSameAs(loader);
-            var constructor = again.getDeclaredConstructor();
-            constructor.setAccessible(true);
-            use((StorageEngineProvider) constructor.newInstance());
-            return true;
-        }
+        var loader = new Loader(provider);
+        Class<?> again = loader.loadClass(provider.getName());
+        assertThat(again.getClassLoader()).isSameAs(loader);
+        var constructor = again.getDeclaredConstructor();
+        constructor.setAccessible(true);
+        use((StorageEngineProvider) constructor.newInstance());
+        return true;
     }
 
     private void use(StorageEngineProvider provider) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.AuthenticatorProvider;
 import io.mortise.spi.testing.security.AuthenticatorTck;
 
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,15 @@ import java.util.Map;
 class ApiKeysTest extends AuthenticatorTck {
     private static final String KEY = "c29tZSByYW5kb20ga2V5IG9mIHN1ZmZpY2llbnQgbGVuZ3Ro";
 
+    protected AuthenticatorProvider provider() {
+        return new ApiKeys();
+    }
+
     @Override
-    protected Authenticator open() {
+    protected Authenticator open() throws Exception {
         byte[] hash = ApiKeyAuthenticator.sha256(KEY.getBytes(StandardCharsets.UTF_8));
         String keys = "meter:" + HexFormat.of().formatHex(hash);
-        return new ApiKeys().open(context(Map.of("keys", keys)));
+        return provider().open(context(Map.of("keys", keys)));
     }
 
     @Override

@@ -201,6 +201,8 @@
         <maven-toolchains.version>3.3.0</maven-toolchains.version>
         <license.version>2.7.0</license.version>
 
+        <!-- If true, a compiler warning, a finding of Error Prone or an unlisted licence fails the build. True in this source tree. -->
+        <mortise.strict>false</mortise.strict>
         <format.skip>false</format.skip>
         <mortise.deep>false</mortise.deep>
         <!-- Flags that the launcher gives too: natives of Netty and codecs, Unsafe of Netty and Felix. -->
@@ -225,6 +227,19 @@
                 <version>${netty.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <!-- netty-bom forces the scope runtime on these two. A plugin that tests with the kernel would then nest Netty. -->
+                <groupId>io.netty</groupId>
+                <artifactId>netty-transport-native-epoll</artifactId>
+                <version>${netty.version}</version>
+                <classifier>linux-x86_64</classifier>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-transport-native-epoll</artifactId>
+                <version>${netty.version}</version>
+                <classifier>linux-aarch_64</classifier>
             </dependency>
             <dependency>
                 <groupId>org.junit</groupId>
@@ -1348,7 +1363,7 @@
                     <version>${maven-assembly.version}</version>
                 </plugin>
                 <plugin>
-                    <!-- What is shipped stands under a licence of this list, or the build fails; each jar says what
+                    <!-- What is shipped stands under a licence of this list, or a strict build fails; each jar says what
                          it needs and carries in META-INF/THIRD-PARTY.txt. -->
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>license-maven-plugin</artifactId>
@@ -1365,7 +1380,8 @@
                                 <includeScopes>compile,runtime</includeScopes>
                                 <excludedScopes>provided,test,system</excludedScopes>
                                 <excludedGroups>^io\.mortise$</excludedGroups>
-                                <failIfWarning>true</failIfWarning>
+                                <failOnMissing>${mortise.strict}</failOnMissing>
+                                <failOnBlacklist>${mortise.strict}</failOnBlacklist>
                                 <useMissingFile>false</useMissingFile>
                                 <force>true</force>
                                 <licenseMerges>
@@ -1417,6 +1433,7 @@
                     <configuration>
                         <parameters>true</parameters>
                         <showWarnings>true</showWarnings>
+                        <failOnWarning>${mortise.strict}</failOnWarning>
                         <showDeprecation>true</showDeprecation>
                         <compilerArgs>
                             <!-- A forked compiler runs for seconds: C1 and one GC thread cost the least. -->
@@ -1424,7 +1441,6 @@
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J-Xmx768m</arg>
                             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-try,-path</arg>
-                            <arg>-Werror</arg>
                             <!-- A bundle's invokedynamic is linked anew at each start: the AOT cache holds only the kernel's. -->
                             <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>
@@ -1495,6 +1511,7 @@
                 </file>
             </activation>
             <properties>
+                <mortise.strict>true</mortise.strict>
                 <!-- A leak report says where the buffer was allocated, but not where it was accessed: recording accesses is slow, and the records
                      keep the classes of uninstalled plugins alive. Raise targetRecords to 4 to see them. -->
                 <mortise.test.treeOptions>-Djava.util.logging.config.file=${mortise.root}/.ci/test-logging.properties -Dio.netty.leakDetection.targetRecords=0</mortise.test.treeOptions>
@@ -1661,7 +1678,7 @@
                                     <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                                     <arg>-XDcompilePolicy=simple</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne ${errorprone.args}</arg>
+                                    <arg>-Xplugin:ErrorProne -XepAllErrorsAsWarnings ${errorprone.args}</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths combine.children="append">
                                     <path>

@@ -20,6 +20,10 @@
 
     <properties>
         <mortise.plugin.license>Apache-2.0</mortise.plugin.license>
+        <!-- The packages, with their subpackages, that the plugin loads from outside its bundle. "plugin verify" does not report them as missing. -->
+        <mortise.plugin.externalPackages/>
+        <!-- The artifacts that are never nested, because the broker provides them. -->
+        <mortise.plugin.provided>mortise-spi,jspecify</mortise.plugin.provided>
     </properties>
 
     <dependencies>
@@ -77,8 +81,8 @@
                         </goals>
                         <configuration>
                             <includeScope>runtime</includeScope>
-                            <excludeGroupIds>org.slf4j,io.netty</excludeGroupIds>
-                            <excludeArtifactIds>mortise-spi,jspecify</excludeArtifactIds>
+                            <excludeGroupIds>org.slf4j</excludeGroupIds>
+                            <excludeArtifactIds>${mortise.plugin.provided}</excludeArtifactIds>
                             <outputDirectory>${project.build.directory}/lib</outputDirectory>
                         </configuration>
                     </execution>
@@ -98,6 +102,7 @@
 Bundle-SymbolicName: ${project.artifactId}
 Bundle-License: ${mortise.plugin.license}
 Bundle-Description: ${project.name}
+Mortise-External-Packages: ${mortise.plugin.externalPackages}
 # What the classes of the bundle are told of their version.
 Implementation-Version: ${project.version}
 -includeresource: ${if;${isdir;${.}/target/lib};lib/=target/lib/\\;lib:=true}
@@ -110,10 +115,14 @@ Implementation-Version: ${project.version}
 -noextraheaders: true
 # Nested jars are compressed already, and a first start unpacks them.
 -compression: STORE
+# A bundle that nests netty-common has its own Netty, and must not mix it with the broker's.
+# Libraries refer to modules of Netty that they can do without, so only the core is mandatory.
+ownNetty: ${filter;${lsr;${if;${isdir;${.}/target/lib};${.}/target/lib;${.}}};netty-common-.*}
+brokersNetty: io.netty.(buffer|channel|util);version="[4.2,4.3)", io.netty.*;version="[4.2,4.3)";resolution:=optional
 # Of SPI packages that are 0.x, a minor step may break: a plugin takes the minor version it was built with.
 Import-Package: io.mortise.spi.(admin|tiered|trace);version="${range;[==,=+);${@}}", \
   io.mortise.spi.*, \
-  io.netty.*;version="[4.2,4.3)", \
+  ${if;${ownNetty};!io.netty.*;${brokersNetty}}, \
   !org.slf4j.impl, \
   org.slf4j.*;version="[1.7,3)", \
   org.jspecify.*;resolution:=optional, \
@@ -138,11 +147,26 @@ Import-Package: io.mortise.spi.(admin|tiered|trace);version="${range;[==,=+);${@
                         <id>licences</id>
                         <configuration>
                             <!-- Lists what is inside the bundle: Mortise's own libraries too, but not those that the broker provides. -->
-                            <excludedGroups>(org\.slf4j|io\.netty)</excludedGroups>
+                            <excludedGroups>org\.slf4j</excludedGroups>
                         </configuration>
                     </execution>
                 </executions>
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- A protocol gets its channels from the broker, so it nests only the modules of Netty that the broker lacks. -->
+            <id>protocol</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/main/resources/META-INF/services/io.mortise.spi.protocol.ProtocolProvider</exists>
+                </file>
+            </activation>
+            <properties>
+                <mortise.plugin.provided>mortise-spi,jspecify,netty-buffer,netty-codec-base,netty-codec-compression,netty-codec-http,netty-codec-http2,netty-common,netty-handler,netty-resolver,netty-transport,netty-transport-classes-epoll,netty-transport-native-epoll,netty-transport-native-unix-common</mortise.plugin.provided>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -34,6 +34,7 @@ interface Plan {
 
 interface Verdict {
   faults: string[];
+  warnings?: string[];
   signer?: string | null;
   plan: Plan | null;
 }
@@ -253,7 +254,7 @@ function DropZone() {
 
 const ACTIONS = { install: "Install", upgrade: "Upgrade", downgrade: "Downgrade", same: "Replace" };
 
-function Review({ bundle, faults, signer, plan }: Verdict & { bundle: Bundle }) {
+function Review({ bundle, faults, warnings = [], signer, plan }: Verdict & { bundle: Bundle }) {
   const action = ACTIONS[plan?.action ?? "install"];
   const list = (texts: string[]) =>
     texts.map((it) => (
@@ -323,6 +324,7 @@ function Review({ bundle, faults, signer, plan }: Verdict & { bundle: Bundle }) 
         />
       )}
       {faults.length > 0 && <Note tone="bad">{list(faults)}</Note>}
+      {warnings.length > 0 && <Note tone="warning">{list(warnings)}</Note>}
       {plan && bundle.jar && (
         <Note tone="warning">
           A plugin runs inside the broker and can do all that the broker can. Install only what you trust.

@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -224,27 +225,34 @@ final class PluginCommands {
             name = "verify",
             description =
                     "Says what is wrong with a bundle: descriptor, SPI, imports, providers,"
-                            + " licences, signature. Nothing of it is loaded.")
+                            + " missing classes, licences, signature. Nothing of it is loaded.")
     static final class Verify extends BrokerCommand {
         @Parameters(paramLabel = "FILE", description = "The plugin's jar.")
         private Path file = Path.of("");
 
+        @Option(names = "--strict", description = "Also fails on a warning.")
+        private boolean strict;
+
         @Override
         void run(ControlClient broker) {
             JsonNode answer = broker.upload("/plugins/verify?" + upload(file), file);
-            JsonNode faults = answer.path("faults");
-            if (faults.isEmpty()) {
+            var lines = new ArrayList<String>();
+            answer.path("faults").forEach(fault -> lines.add(fault.asText()));
+            boolean passes = lines.isEmpty();
+            answer.path("warnings").forEach(it -> lines.add("warning: " + it.asText()));
+            if (strict ? lines.isEmpty() : passes) {
+                lines.forEach(out()::println);
                 String signer = text(answer, "signer");
                 out().println(
                                 file
-                                        + " would run here; "
+                                        + (lines.isEmpty()
+                                                ? " would run here; "
+                                                : " can be installed; ")
                                         + (signer.isEmpty()
                                                 ? "it is not signed"
                                                 : "it is signed by " + signer));
                 return;
             }
-            var lines = new java.util.ArrayList<String>();
-            faults.forEach(fault -> lines.add(fault.asText()));
             throw CommandFailure.refused(String.join("\nmortise: ", lines));
         }
     }

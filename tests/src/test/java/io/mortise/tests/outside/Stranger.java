@@ -4,6 +4,7 @@ package io.mortise.tests.outside;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +69,24 @@ final class Stranger {
         return project.resolve("target/" + artifactId + "-1.0.0.jar");
     }
 
+    /** Replaces a text that occurs once in a file of a generated project. */
+    void replace(String path, String text, String replacement) throws IOException {
+        Path file = folder.resolve(path);
+        String content = Files.readString(file);
+        assertThat(content).containsOnlyOnce(text);
+        Files.writeString(file, content.replace(text, replacement));
+    }
+
+    /** Adds a library, given as {@code GROUP:ARTIFACT:VERSION}, to a generated project. */
+    void addDependency(String project, String coordinates) throws IOException {
+        String[] parts = coordinates.split(":", -1);
+        replace(
+                project + "/pom.xml",
+                "</dependencies>",
+                "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency></dependencies>"
+                        .formatted(parts[0], parts[1], parts[2]));
+    }
+
     /** Builds and tests all generated projects in one Maven process. */
     void build() throws Exception {
         Files.writeString(
@@ -95,7 +114,7 @@ final class Stranger {
         }
     }
 
-    private void maven(Path directory, String... words) throws Exception {
+    void maven(Path directory, String... words) throws Exception {
         List<String> command = new ArrayList<>(List.of("mvn", "-B", "-q"));
         command.addAll(settings);
         Collections.addAll(command, words);

@@ -120,6 +120,26 @@ class CommandLineTest {
     }
 
     @Test
+    void aWarningFailsOnlyAStrictVerification() throws Exception {
+        Path jar =
+                file(
+                        "lacking.jar",
+                        EchoBundles.starting(
+                                        "lacking",
+                                        "1.0.0",
+                                        "org.junit.jupiter.api.Assertions.fail();")
+                                .bytes());
+        String warning =
+                "warning: plugin 'lacking' 1.0.0 lacks the class org.junit.jupiter.api.Assertions";
+        assertThat(mortise("plugin", "verify", jar.toString())).isZero();
+        assertThat(out.toString())
+                .startsWith(warning)
+                .endsWith(jar + " can be installed; it is not signed\n");
+        assertThat(mortise("plugin", "verify", "--strict", jar.toString())).isEqualTo(1);
+        assertThat(err.toString()).contains(warning);
+    }
+
+    @Test
     void takesTheSignatureThatLiesBesideAPlugin() throws Exception {
         KeyPair acme = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Files.createDirectories(data.resolve("conf/keys"));

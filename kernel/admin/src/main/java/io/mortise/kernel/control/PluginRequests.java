@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.admin.AdminResource;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.plugin.BundleFile;
+import io.mortise.kernel.plugin.BundleFindings;
 import io.mortise.kernel.plugin.BundlePeers;
 import io.mortise.kernel.plugin.BundleSignature;
 import io.mortise.kernel.plugin.Capability;
@@ -226,7 +227,9 @@ public final class PluginRequests implements AdminResource {
             throws IOException {
         var answer = new LinkedHashMap<String, @Nullable Object>();
         try {
-            answer.put("faults", host.verify(received).stream().map(names::in).toList());
+            BundleFindings findings = host.review(received);
+            answer.put("faults", findings.faults().stream().map(names::in).toList());
+            answer.put("warnings", findings.warnings().stream().map(names::in).toList());
             answer.put("signer", host.signer(received));
         } catch (RefusedException refused) {
             answer.putIfAbsent("faults", List.of(names.in(refused.refusal().message())));

@@ -1716,7 +1716,8 @@ paths:
                 type: object
                 required: [faults, plan]
                 properties:
-                  faults: {type: array, items: {type: string}}
+                  faults: {type: array, items: {type: string}, description: The problems that prevent the installation}
+                  warnings: {type: array, items: {type: string}, description: 'The problems that do not, such as missing classes and licences'}
                   signer: {type: [string, 'null']}
                   plan: {oneOf: [{$ref: '#/components/schemas/PluginPlan'}, {type: 'null'}]}
         default: {$ref: '#/components/responses/Refused'}

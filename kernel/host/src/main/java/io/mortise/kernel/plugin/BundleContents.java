@@ -11,8 +11,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
@@ -42,6 +45,16 @@ public record BundleContents(
             }
         }
         return found.contents();
+    }
+
+    /** Returns the names or paths that a header of the manifest lists, without their parameters. */
+    Set<String> listedIn(String header) {
+        var paths = new HashSet<String>();
+        for (ManifestHeader.Clause clause :
+                ManifestHeader.parse(Objects.requireNonNullElse(manifest.getValue(header), ""))) {
+            paths.addAll(clause.paths());
+        }
+        return paths;
     }
 
     /** The files found so far. */

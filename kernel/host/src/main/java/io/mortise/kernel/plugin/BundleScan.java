@@ -29,6 +29,9 @@ final class BundleScan {
     /** For each duplicated broker library, the first jar containing it; "" is the bundle itself. */
     private final Map<String, String> copies = new TreeMap<>();
 
+    /** For each package of Netty in the bundle, the first jar containing it. */
+    private final Map<String, String> nettyPackages = new TreeMap<>();
+
     private final Set<String> libraries = new TreeSet<>();
     private final Map<String, Integer> tooNew = new TreeMap<>();
     private final Set<String> preview = new TreeSet<>();
@@ -81,6 +84,11 @@ final class BundleScan {
         return copies;
     }
 
+    /** Returns the packages of Netty in the bundle, each with the containing jar. */
+    Map<String, String> nettyPackages() {
+        return nettyPackages;
+    }
+
     /** Text of META-INF/THIRD-PARTY.txt, or null. */
     @Nullable String thirdParty() {
         return thirdParty;
@@ -111,6 +119,9 @@ final class BundleScan {
         if (copied != null) {
             copies.putIfAbsent(copied.title(), library);
         }
+        if (name.startsWith("io/netty/")) {
+            nettyPackages.putIfAbsent(ClassOutline.packageOf(name), library);
+        }
         byte[] start = in.readNBytes(8);
         if (start.length == 8) {
             judgeVersion(name.replace('/', '.'), ByteBuffer.wrap(start));
@@ -140,7 +151,6 @@ final class BundleScan {
     /** The libraries that the broker exports to plugins, and that a bundle must not contain. */
     private enum BrokersLibrary {
         SPI("io/mortise/spi/", "Mortise's SPI"),
-        NETTY("io/netty/", "Netty"),
         SLF4J("org/slf4j/", "slf4j"),
         OSGI("org/osgi/framework/", "OSGi's framework");
 
@@ -167,7 +177,7 @@ final class BundleScan {
     }
 
     /** Keeps the bundle's stream open when the stream of a nested jar is closed. */
-    private static final class Unclosed extends FilterInputStream {
+    static final class Unclosed extends FilterInputStream {
         Unclosed(InputStream in) {
             super(in);
         }

@@ -6,11 +6,14 @@ import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.jar.Attributes;
 
 /**
@@ -27,9 +30,19 @@ final class BundleVerification {
                     Map.entry("Require-Bundle", "it would see classes of another bundle"),
                     Map.entry("Fragment-Host", "it would become a part of another bundle"));
 
-    /** JDK and annotation packages that may be imported optionally, as in mortise-plugin-parent. */
+    /**
+     * JDK, Netty and annotation packages that may be imported optionally, as in
+     * mortise-plugin-parent.
+     */
     private static final List<String> OPTIONAL =
-            List.of("org.jspecify.", "javax.", "org.ietf.", "org.w3c.dom.", "org.xml.sax.", "sun.");
+            List.of(
+                    "io.netty.",
+                    "org.jspecify.",
+                    "javax.",
+                    "org.ietf.",
+                    "org.w3c.dom.",
+                    "org.xml.sax.",
+                    "sun.");
 
     /** The class file version minus the JDK's feature version. JDK 1.1 had version 45. */
     private static final int FIRST_CLASS_FILE = 44;
@@ -56,15 +69,23 @@ final class BundleVerification {
         return faults;
     }
 
-    /** Returns the {@link #faults} and any licence problems, which do not prevent installation. */
-    List<String> findings(BundleFile file) {
+    /** Returns the {@link #faults}, and warnings about missing classes and licences. */
+    BundleFindings findings(BundleFile file) {
         BundleContents contents = file.contents();
-        var findings = new ArrayList<String>();
-        BundleScan scan = examine(file, contents, findings);
-        for (String fault : licenceFaults(contents.descriptor(), scan)) {
-            findings.add(contents.descriptor().title() + fault);
+        var faults = new ArrayList<String>();
+        BundleScan scan = examine(file, contents, faults);
+        var warnings = new ArrayList<String>();
+        try {
+            if (faults.isEmpty()) {
+                warnings.addAll(LinkCheck.warnings(file, contents, exports, loader));
+            }
+        } catch (IOException unreadable) {
+            throw unreadable(file, unreadable);
         }
-        return findings;
+        for (String fault : licenceFaults(contents.descriptor(), scan)) {
+            warnings.add(contents.descriptor().title() + fault);
+        }
+        return new BundleFindings(faults, warnings);
     }
 
     private BundleScan examine(BundleFile file, BundleContents contents, List<String> faults) {
@@ -149,17 +170,37 @@ final class BundleVerification {
                 .formatted(title, name);
     }
 
-    private static void addScanned(BundleContents contents, BundleScan scan, List<String> faults) {
+    /**
+     * Returns a jar with a part of Netty that the bundle must take from the broker, or null. A
+     * bundle may have all of Netty for itself if it serves no listener and imports none of it.
+     */
+    private @Nullable String conflictingNetty(BundleContents contents, BundleScan scan) {
+        PluginKind kind = contents.descriptor().kind();
+        boolean shares =
+                kind == PluginKind.PROTOCOL
+                        || kind == PluginKind.ADMIN
+                        || contents.listedIn("Import-Package").stream()
+                                .anyMatch(it -> it.startsWith("io.netty."));
+        return scan.nettyPackages().entrySet().stream()
+                .filter(it -> shares && exports.names(it.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void addScanned(BundleContents contents, BundleScan scan, List<String> faults) {
         String title = contents.descriptor().title();
-        scan.copies()
-                .forEach(
-                        (library, jar) ->
-                                faults.add(
-                                        "%s holds %s itself (%s); the broker offers it: leave it out of the bundle (scope provided)"
-                                                .formatted(
-                                                        title,
-                                                        library,
-                                                        jar.isEmpty() ? "unpacked" : jar)));
+        var copies = new TreeMap<>(scan.copies());
+        String netty = conflictingNetty(contents, scan);
+        if (netty != null) {
+            copies.put("Netty", netty);
+        }
+        copies.forEach(
+                (library, jar) ->
+                        faults.add(
+                                "%s holds %s itself (%s); the broker offers it: leave it out of the bundle (scope provided)"
+                                        .formatted(
+                                                title, library, jar.isEmpty() ? "unpacked" : jar)));
         if (!scan.tooNew().isEmpty()) {
             var first = scan.tooNew().entrySet().iterator().next();
             faults.add(

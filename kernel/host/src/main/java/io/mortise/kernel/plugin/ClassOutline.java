@@ -27,10 +27,15 @@ record ClassOutline(List<String> parents, @Nullable String fault) {
      */
     static ClassOutline read(byte[] file) {
         ClassModel model = ClassFile.of().parse(file);
+        return new ClassOutline(parents(model), fault(model));
+    }
+
+    /** Returns the superclass and the interfaces, as binary names with slashes. */
+    static List<String> parents(ClassModel model) {
         var parents = new ArrayList<String>();
         model.superclass().ifPresent(parent -> parents.add(parent.asInternalName()));
         model.interfaces().forEach(parent -> parents.add(parent.asInternalName()));
-        return new ClassOutline(parents, fault(model));
+        return parents;
     }
 
     /**
@@ -46,6 +51,11 @@ record ClassOutline(List<String> parents, @Nullable String fault) {
             }
         }
         return names;
+    }
+
+    /** Returns the package, with dots, of a binary name with slashes. */
+    static String packageOf(String name) {
+        return name.substring(0, Math.max(0, name.lastIndexOf('/'))).replace('/', '.');
     }
 
     private static @Nullable String fault(ClassModel model) {

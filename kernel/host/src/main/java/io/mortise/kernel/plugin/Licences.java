@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 
 /** Validates the licences that a bundle declares for itself and for the libraries inside it. */
 final class Licences {
-    /** The licences allowed for bundled libraries. mortise-plugin-parent has the same list. */
+    /**
+     * The licences of bundled libraries that cause no warning. mortise-plugin-parent has the same
+     * list.
+     */
     static final Set<String> ALLOWED =
             Set.of("Apache-2.0", "MIT", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0");
 
@@ -125,7 +128,7 @@ final class Licences {
                 ONE.matcher(line.group(1)).results().map(it -> it.group(1)).toList();
         if (licences.stream().noneMatch(ALLOWED::contains)) {
             faults.add(
-                    "META-INF/THIRD-PARTY.txt says that %s:%s is licensed under %s; allowed are %s: use another library"
+                    "META-INF/THIRD-PARTY.txt says that %s:%s is licensed under %s, and not under one of %s: check that its terms suit you"
                             .formatted(
                                     line.group(2),
                                     line.group(3),

@@ -44,7 +44,7 @@ final class OsgiFramework implements AutoCloseable {
      */
     private static final String CLOSED = "cache-of-";
 
-    private static final String DIRECTORY = "plugins";
+    static final String DIRECTORY = "plugins";
     private static final String CACHE = "bundle-cache";
 
     private final DiskFileLayer data;

@@ -557,19 +557,22 @@ public final class PluginHost implements AutoCloseable {
         };
     }
 
-    /**
-     * Returns the problems of a received bundle, each with a remedy, or an empty list. All except
-     * licence problems would prevent its installation.
-     */
+    /** Returns the faults and the warnings of {@link #review} as one list. */
     public List<String> verify(BundleFile received) throws IOException {
-        var findings = new ArrayList<String>();
+        return review(received).all();
+    }
+
+    /** Returns the problems of a received bundle. Loads none of its classes. */
+    public BundleFindings review(BundleFile received) throws IOException {
+        var faults = new ArrayList<String>();
         try {
             store.origin(received);
         } catch (RefusedException distrusted) {
-            findings.add(distrusted.refusal().message());
+            faults.add(distrusted.refusal().message());
         }
-        findings.addAll(verification.findings(received));
-        return findings;
+        BundleFindings findings = verification.findings(received);
+        faults.addAll(findings.faults());
+        return new BundleFindings(faults, findings.warnings());
     }
 
     /**

@@ -134,8 +134,7 @@ final class ProviderCheck {
      */
     record Offered(SystemExports exports, ClassLoader loader) {
         @Nullable ClassOutline find(String name) {
-            String home = name.substring(0, Math.max(0, name.lastIndexOf('/'))).replace('/', '.');
-            if (!exports.names(home)) {
+            if (!exports.names(ClassOutline.packageOf(name))) {
                 return null;
             }
             try (InputStream in = loader.getResourceAsStream(name + ".class")) {

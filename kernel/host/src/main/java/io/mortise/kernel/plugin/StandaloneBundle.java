@@ -46,7 +46,9 @@ public final class StandaloneBundle implements AutoCloseable {
         if (!faults.isEmpty()) {
             throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
         }
-        var framework = new OsgiFramework(new DiskFileLayer(cache), exports);
+        var files = new DiskFileLayer(cache);
+        files.createDirectories(OsgiFramework.DIRECTORY);
+        var framework = new OsgiFramework(files, exports);
         try {
             return new StandaloneBundle(
                     framework,

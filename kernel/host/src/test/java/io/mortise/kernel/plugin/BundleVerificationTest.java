@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -181,6 +183,131 @@ class BundleVerificationTest {
                         copy("slf4j", "unpacked"));
     }
 
+    @Test
+    void aProtocolMayNestTheModulesOfNettyThatTheBrokerLacks() throws Exception {
+        TestBundle bundle =
+                nesting(good(), jar("io/netty/resolver/dns/DnsNameResolver.class"))
+                        .imports("io.netty.channel.kqueue;resolution:=optional");
+        assertThat(findings(bundle)).isEmpty();
+    }
+
+    @Test
+    void aPluginWithoutListenersMayHaveItsOwnNetty() throws Exception {
+        assertThat(findings(withOwnNetty(""))).isEmpty();
+    }
+
+    @Test
+    void twoCopiesOfNettyMustNotMix() throws Exception {
+        assertThat(findings(withOwnNetty("").header("Import-Package", "io.netty.channel.epoll")))
+                .containsExactly(copy("Netty", "lib/a-1.jar"));
+        assertThat(warnings(withOwnNetty("((io.mortise.spi.broker.Message) null).payload();")))
+                .singleElement()
+                .asString()
+                .contains(
+                        "has its own Netty, but toy.Engines uses"
+                                + " io.mortise.spi.broker.Message.payload");
+    }
+
+    private static TestBundle withOwnNetty(String statement) throws IOException {
+        String source =
+                """
+                package toy;
+                import io.mortise.spi.storage.*;
+                public class Engines implements StorageEngineProvider {
+                    public String name() { %s return "toy"; }
+                    public StorageEngine open(StorageContext context) { return null; }
+                }
+                """
+                        .formatted(statement);
+        return nesting(
+                        TestBundle.of("toy"),
+                        library("io/netty/util/ReferenceCounted", "java/lang/Object"))
+                .kind("storage", "io.mortise.spi.storage.StorageEngineProvider")
+                .header("Import-Package", "io.mortise.spi.storage,io.mortise.spi.broker")
+                .provider("toy.Engines")
+                .source("toy.Engines", source);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "org.junit.jupiter.api.Assertions.fail();|org.junit.jupiter.api.Assertions|add the"
+                        + " class or its library (scope compile or runtime)",
+                "io.mortise.spi.queue.QueueOptions.DEFAULT.toString();|io.mortise.spi.queue.QueueOptions|add"
+                    + " its package to Import-Package in the manifest",
+            })
+    void aMissingClassIsAWarning(String statement, String missing, String remedy) throws Exception {
+        assertThat(warnings(EchoBundles.starting("toy", "1.0.0", statement)))
+                .containsExactly(
+                        "plugin 'toy' 1.0.0 lacks the class %s, which toy.EchoProvider needs: %s"
+                                .formatted(missing, remedy));
+    }
+
+    @Test
+    void theJdkAndExternalPackagesAreNotMissing() throws Exception {
+        TestBundle bundle =
+                EchoBundles.starting(
+                                "toy",
+                                "1.0.0",
+                                "jdk.jfr.FlightRecorder.isAvailable();"
+                                        + " org.junit.jupiter.api.Assertions.fail();")
+                        .header(LinkCheck.EXTERNAL_PACKAGES, "org.junit");
+        assertThat(findings(bundle)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "b/Base|add the class or its library",
+                "sun/nio/ch/Net|the broker's JDK does not export it",
+                "io/mortise/spi/Future|this broker's version of the package does not have it",
+            })
+    void aMissingSupertypeOfAServiceIsAWarning(String parent, String remedy) throws Exception {
+        TestBundle bundle = nesting(good(), library("a/Driver", parent));
+        assertThat(findings(bundle)).as("an unused class of a library").isEmpty();
+
+        assertThat(
+                        warnings(
+                                bundle.file(
+                                        "META-INF/services/java.sql.Driver",
+                                        "a.Driver".getBytes(UTF_8))))
+                .singleElement()
+                .asString()
+                .contains(
+                        "lacks the class %s, which a.Driver needs: %s"
+                                .formatted(parent.replace('/', '.'), remedy));
+    }
+
+    @Test
+    void aLibraryOutsideTheClassPathIsAWarning() throws Exception {
+        assertThat(warnings(nesting(good(), jar("a/A.class")).header("Bundle-ClassPath", ".")))
+                .singleElement()
+                .asString()
+                .contains("holds lib/a-1.jar, but its classes cannot be loaded");
+    }
+
+    private static TestBundle nesting(TestBundle bundle, byte[] library) {
+        return bundle.file("lib/a-1.jar", library)
+                .header("Bundle-ClassPath", ".,lib/a-1.jar")
+                .file(LIST, listed("(MIT) A (org.a:a:1 - https://a)"));
+    }
+
+    /** Returns a jar with one empty class. */
+    private static byte[] library(String name, String parent) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var jar = new ZipOutputStream(bytes)) {
+            jar.putNextEntry(new ZipEntry(name + ".class"));
+            jar.write(
+                    ClassFile.of()
+                            .build(
+                                    ClassDesc.ofInternalName(name),
+                                    type -> type.withSuperclass(ClassDesc.ofInternalName(parent))));
+        }
+        return bytes.toByteArray();
+    }
+
     private static String copy(String library, String where) {
         return "plugin 'toy' 1.0.0 holds %s itself (%s); the broker offers it: leave it out of the bundle (scope provided)"
                 .formatted(library, where);
@@ -218,18 +345,19 @@ class BundleVerificationTest {
                 good().file("lib/a-1.jar", jar("a/A.class"))
                         .file("lib/b-2.jar", jar("b/B.class"))
                         .file("lib/c-3-linux64.jar", jar("c/C.class"))
+                        .header("Bundle-ClassPath", ".,lib/a-1.jar,lib/b-2.jar,lib/c-3-linux64.jar")
                         .file(
                                 LIST,
                                 listed(
                                         "(GPL-3.0-only) (Own) A (really) (org.a:a:1 - https://a)",
                                         "(GPL-2.0-only) (BSD-2-Clause) C (org.c:c:jar:linux64:3 -"
                                                 + " https://c)"));
-        assertThat(findings(bundle))
+        assertThat(warnings(bundle))
                 .containsExactly(
                         "plugin 'toy' 1.0.0: META-INF/THIRD-PARTY.txt says that org.a:a:1 is"
-                                + " licensed under GPL-3.0-only or Own; allowed are Apache-2.0,"
-                                + " BSD-2-Clause, BSD-3-Clause, CC0-1.0, EPL-2.0, MIT: use another"
-                                + " library",
+                                + " licensed under GPL-3.0-only or Own, and not under one of"
+                                + " Apache-2.0, BSD-2-Clause, BSD-3-Clause, CC0-1.0, EPL-2.0, MIT:"
+                                + " check that its terms suit you",
                         "plugin 'toy' 1.0.0: META-INF/THIRD-PARTY.txt has no line for lib/b-2.jar:"
                                 + " rebuild the bundle with mortise-plugin-parent, or add one");
     }
@@ -281,7 +409,14 @@ class BundleVerificationTest {
     }
 
     private List<String> findings(TestBundle bundle) throws IOException {
-        return verification().findings(write(bundle.bytes()));
+        return verification().findings(write(bundle.bytes())).all();
+    }
+
+    /** Returns the warnings of a bundle that can be installed. */
+    private List<String> warnings(TestBundle bundle) throws IOException {
+        BundleFindings findings = verification().findings(write(bundle.bytes()));
+        assertThat(findings.faults()).isEmpty();
+        return findings.warnings();
     }
 
     private static BundleVerification verification() {

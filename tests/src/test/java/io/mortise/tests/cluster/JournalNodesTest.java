@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** What broker nodes and journal nodes do without an operator's help. */
+/** Broker nodes and journal nodes adapt to changes without an operator. */
 @Tag("system")
 @Tag("cluster")
 @Tag("no-rerun")

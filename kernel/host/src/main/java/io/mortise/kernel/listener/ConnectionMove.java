@@ -43,7 +43,7 @@ final class ConnectionMove {
     /** The move is abandoned if no connection is finished for this long, as on a blocked loop. */
     private static final long STALL_SECONDS = 30;
 
-    /** How a move treats the connections. */
+    /** The treatment of the connections during a move. */
     enum Mode {
         /** Moves them until the first one fails. */
         UNTIL_FAILURE,

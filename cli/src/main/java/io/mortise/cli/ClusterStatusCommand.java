@@ -25,8 +25,9 @@ final class ClusterStatusCommand extends BrokerCommand {
             arity = "0..1",
             fallbackValue = "300",
             description =
-                    "Waits until all nodes vote and are in sync, so that one may be stopped"
-                            + " (default: 300 s). Exit code 1: they are not by then.")
+                    "Waits until all nodes vote, are in sync and have loaded their state, so that"
+                        + " one may be stopped (default: 300 s). Exit code 1: they are not in sync"
+                        + " by then.")
     private @Nullable Integer waitSeconds;
 
     @Option(names = "--format", paramLabel = "FORMAT", description = "text (default) or json.")
@@ -42,7 +43,7 @@ final class ClusterStatusCommand extends BrokerCommand {
                                 broker,
                                 "/cluster",
                                 waitSeconds,
-                                it -> !it.has("replication") || isInSync(it.path("replication")))
+                                it -> !it.has("replication") || isPrepared(it.path("replication")))
                         .path("replication");
         if (status.isMissingNode()) {
             throw CommandFailure.refused(
@@ -62,6 +63,13 @@ final class ClusterStatusCommand extends BrokerCommand {
         }
     }
 
+    private static boolean isPrepared(JsonNode status) {
+        return isInSync(status)
+                && status.path("members")
+                        .valueStream()
+                        .noneMatch(it -> text(it, "standby").equals("loading"));
+    }
+
     private static boolean isInSync(JsonNode status) {
         return status.path("active").asInt() >= 0
                 && status.path("members")
@@ -74,7 +82,8 @@ final class ClusterStatusCommand extends BrokerCommand {
     }
 
     private void print(JsonNode status) {
-        var table = new Table("NODE", "ADDRESS", "ROLE", "IN SYNC", "COMMITTED", "VERSION");
+        var table =
+                new Table("NODE", "ADDRESS", "ROLE", "IN SYNC", "COMMITTED", "VERSION", "STANDBY");
         for (JsonNode member : status.path("members")) {
             long committed = member.path("commitIndex").asLong();
             table.row(
@@ -84,7 +93,8 @@ final class ClusterStatusCommand extends BrokerCommand {
                             + (isVoter(member) ? "" : " (" + text(member, "membership") + ")"),
                     member.path("inSync").asBoolean() ? "yes" : "no",
                     committed < 0 ? "" : committed,
-                    text(member, "version"));
+                    text(member, "version"),
+                    text(member, "standby"));
         }
         table.print(out());
         printBrokerNodes(status.path("brokers"));

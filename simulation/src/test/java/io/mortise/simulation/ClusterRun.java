@@ -4,6 +4,7 @@ package io.mortise.simulation;
 
 import io.mortise.kernel.cluster.group.SimulatedGroup;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
+import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.simulation.SimulatedNode.Fault;
 import io.mortise.spi.broker.Partition;
 
@@ -100,8 +101,7 @@ final class ClusterRun {
                         60 * SECOND,
                         5_000L << random.nextInt(10),
                         2_000,
-                        5 * SECOND,
-                        true);
+                        5 * SECOND);
         this.bucket = seed < 0 ? new SimulatedBucket(random, trace, defect) : null;
         var setup = new NodeProcess.Setup(size, options, defect, bucket);
         for (int nodeId = 0; nodeId < size; nodeId++) {
@@ -418,6 +418,11 @@ final class ClusterRun {
     private void noticeNewLeader() {
         for (SimulatedNode node : nodes) {
             NodeProcess process = node.process();
+            if (queue != null
+                    && process != null
+                    && process.replicator.role() == Replicator.Role.PASSIVE) {
+                queue.follow(process);
+            }
             if (process != null
                     && process.term() > (newestLeader == null ? -1 : newestLeader.term())) {
                 trace.note("active", process.term(), process.replicator.appliedIndex(), node);

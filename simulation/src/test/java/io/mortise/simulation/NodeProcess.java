@@ -39,7 +39,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -210,16 +209,7 @@ final class NodeProcess {
             topics.allowTieringUnless(() -> null);
             remote.activate(random.nextInt(4) > 0);
         }
-        var created =
-                new DeliveryServices(
-                        topics,
-                        new Anybody(),
-                        clock,
-                        scheduler,
-                        new UnpooledByteBufAllocator(false, true), // a crash leaks buffers
-                        new Postings(topics, scheduler, postings, metrics, 2, 2_000));
-        created.order().advanceTo(replicator.trackOrder(created.order()::issued));
-        services = created;
+        services().order().advanceTo(replicator.trackOrder(services().order()::issued));
         term = electedTerm;
     }
 
@@ -250,9 +240,19 @@ final class NodeProcess {
         return term;
     }
 
-    /** Returns the services of an active node. */
+    /** Returns the services of a node that has joined. */
     DeliveryServices services() {
-        return Objects.requireNonNull(services);
+        if (services == null) {
+            services =
+                    new DeliveryServices(
+                            topics,
+                            new Anybody(),
+                            clock,
+                            scheduler,
+                            new UnpooledByteBufAllocator(false, true), // a crash leaks buffers
+                            new Postings(topics, scheduler, postings, metrics, 2, 2_000));
+        }
+        return services;
     }
 
     /** Returns the reason why the node must be reopened, or null. */

@@ -218,8 +218,8 @@ enum PlantedDefect {
         }
 
         @Override
-        public void transferLeadership() {
-            log.transferLeadership();
+        public void transferLeadership(Set<Integer> preferred) {
+            log.transferLeadership(preferred);
         }
 
         @Override

@@ -8,6 +8,8 @@ import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.loop.DeliveryLoops;
 import io.mortise.kernel.delivery.publish.Publisher;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.state.StateFollower;
+import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.simulation.QueuePromises.Known;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
@@ -22,6 +24,7 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,12 +43,31 @@ final class QueueClients {
     private final ClusterRun run;
     private final RandomGenerator random;
     private final QueuePromises promises;
+    private final Map<NodeProcess, Standby> standbys = new HashMap<>();
     private @Nullable Connection connection;
+
+    private record Standby(QueueRegistry registry, StateFollower follower) {}
 
     QueueClients(ClusterRun run, RandomGenerator random) {
         this.run = run;
         this.random = random;
         this.promises = new QueuePromises(random.nextInt(3) == 0);
+    }
+
+    /** Lets a passive node follow the log of the queues, unless it does so already. */
+    void follow(NodeProcess passive) {
+        standbys.computeIfAbsent(passive, QueueClients::newStandby);
+    }
+
+    private static Standby newStandby(NodeProcess node) {
+        var registry = new QueueRegistry(node.services(), node.metrics);
+        var follower =
+                new StateFollower(
+                        List.of(registry.stateLog()),
+                        node.services(),
+                        (topic, index) -> node.logs.findOpen(((BrokerTopic) topic).logId(index)));
+        follower.start();
+        return new Standby(registry, follower);
     }
 
     /** Starts the queues of a new leader, and moves the clients to it. */
@@ -94,8 +116,13 @@ final class QueueClients {
 
         Connection(NodeProcess node) {
             this.node = node;
-            this.registry = new QueueRegistry(node.services(), node.metrics);
-            this.started = registry.start().toCompletableFuture();
+            Standby standby = standbys.computeIfAbsent(node, QueueClients::newStandby);
+            this.registry = standby.registry();
+            this.started =
+                    standby.follower()
+                            .stop()
+                            .thenCompose(_ -> registry.start())
+                            .toCompletableFuture();
             this.publisher =
                     new DeliveryLoops(node.services())
                             .publisher(

@@ -176,7 +176,13 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
             boolean othersInSync = behind.stream().allMatch(id -> id == pod.id());
             boolean itsTurn = pod.id() != roster.active() || outdated.size() == 1;
             if (othersInSync && itsTurn && pod.state() != State.TERMINATING) {
-                return new Restart(pod.id());
+                return pod.id() == roster.active() && !roster.loading().isEmpty()
+                        ? new Wait(
+                                UPDATING,
+                                "Waiting for the nodes "
+                                        + roster.loading()
+                                        + " to load their state")
+                        : new Restart(pod.id());
             }
         }
         if (!behind.isEmpty() || !outdated.isEmpty()) {

@@ -4,13 +4,21 @@ package io.mortise.operator.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The members by id and the journal groups by number, as the active node sees them. */
+/**
+ * The members by id and the journal groups by number, as the active node sees them.
+ *
+ * @param loading the passive members that are loading their state, for five minutes at most
+ */
 record Roster(
-        int active, SortedMap<Integer, State> members, SortedMap<Integer, GroupState> groups) {
+        int active,
+        SortedMap<Integer, State> members,
+        SortedMap<Integer, GroupState> groups,
+        List<Integer> loading) {
     enum State {
         IN_SYNC,
         /** It is joining, catching up or unreachable. */
@@ -19,7 +27,7 @@ record Roster(
     }
 
     Roster(int active, SortedMap<Integer, State> members) {
-        this(active, members, new TreeMap<>());
+        this(active, members, new TreeMap<>(), List.of());
     }
 
     /** Reads {@code replication} of the response to {@code GET /api/v1/cluster}. */
@@ -38,7 +46,14 @@ record Roster(
         for (JsonNode group : replication.path("groups")) {
             groups.put(group.path("id").asInt(), GroupState.of(group));
         }
-        return new Roster(replication.path("active").asInt(-1), members, groups);
+        List<Integer> loading =
+                replication
+                        .path("members")
+                        .valueStream()
+                        .filter(it -> it.path("standby").asText().equals("loading"))
+                        .map(it -> it.path("id").asInt())
+                        .toList();
+        return new Roster(replication.path("active").asInt(-1), members, groups, loading);
     }
 
     /** Returns the id of a member that is leaving, or -1. */

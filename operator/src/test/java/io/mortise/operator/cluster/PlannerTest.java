@@ -18,10 +18,10 @@ import java.util.TreeMap;
 
 /**
  * A pod is one letter: Ready, Started, Not started, Maintenance or Terminating, in lower case if it
- * is outdated, and a dot if it is missing. A member of the roster is Active, In sync, Behind or
- * Leaving. An empty roster means that no active node has answered. Two further letters are pods
- * that cannot be scheduled: Unschedulable, and Preferred, the only one without a required
- * anti-affinity.
+ * is outdated, and a dot if it is missing. A member of the roster is Active, In sync, Behind,
+ * Leaving, or in sync but loading its State. An empty roster means that no active node has
+ * answered. Two further letters are pods that cannot be scheduled: Unschedulable, and Preferred,
+ * the only one without a required anti-affinity.
  */
 final class PlannerTest {
     static final String WANTED = "new";
@@ -56,6 +56,8 @@ a stopped cluster                      | 0 | ''    | ''    | Done[state=Stopped
 an update begins with a passive node   | 3 | rrr   | IIA   | Restart[id=1]
 and continues with the other           | 3 | rRr   | IIA   | Restart[id=0]
 the active node is last                | 3 | RRr   | IIA   | Restart[id=2]
+and waits for a node that is loading   | 3 | RRr   | ISA   | Wait[phase=Updating, cause=Waiting for the nodes [1] to load
+a passive node does not wait for it    | 3 | rRr   | ISA   | Restart[id=0]
 the roster still has an evicted pod    | 3 | rrt   | AII   | Wait[phase=Updating
 or a pod that is gone                  | 3 | rr.   | AII   | Wait[phase=Updating
 or takes its successor for it          | 3 | rrS   | AII   | Wait[phase=Updating
@@ -163,7 +165,13 @@ or get their pods back                 | 5 | RRR   | AIIBB | Scale[replicas=5]
                 revision,
                 byId,
                 nextClaimExists,
-                roster.isEmpty() ? null : new Roster(roster.indexOf('A'), members),
+                roster.isEmpty()
+                        ? null
+                        : new Roster(
+                                roster.indexOf('A'),
+                                members,
+                                new TreeMap<>(),
+                                roster.contains("S") ? List.of(roster.indexOf('S')) : List.of()),
                 "");
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Kills the active node of a cluster with mutual TLS, under a Kafka producer that was started once.
@@ -63,6 +64,12 @@ class ClusterFailoverTest {
                     "From kill -9 to the next acknowledgement: %s ms; from a clean stop: %d ms%n",
                     pausesMillis, handoverMillis);
             assertThat(cluster.node(active).log()).contains("Handed the leadership over to node");
+            assertThat(
+                            IntStream.range(0, 3)
+                                    .boxed()
+                                    .flatMap(it -> cluster.node(it).logs().stream()))
+                    .as("an election that did not wait for the timer of Ratis")
+                    .anyMatch(it -> it.contains("so this node stands for election"));
             assertThat(KafkaRead.all(cluster.kafkaBootstrap(), TOPIC))
                     .extracting(ConsumerRecord::value)
                     .containsExactlyElementsOf(acknowledged);

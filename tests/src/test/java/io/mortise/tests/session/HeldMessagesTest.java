@@ -84,12 +84,15 @@ final class HeldMessagesTest {
     private BrokerHeldMessages open() {
         var metrics = new TestMetrics();
         var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
-        return new BrokerHeldMessages(
-                new DeliveryServices(
-                        storage.topics(), new OpenSecurity(), clock, scheduler, postings),
-                () -> CompletableFuture.completedFuture(++lastProducerId),
-                limits,
-                metrics);
+        var opened =
+                new BrokerHeldMessages(
+                        new DeliveryServices(
+                                storage.topics(), new OpenSecurity(), clock, scheduler, postings),
+                        () -> CompletableFuture.completedFuture(++lastProducerId),
+                        limits,
+                        metrics);
+        opened.resume();
+        return opened;
     }
 
     private void crash() {

@@ -32,6 +32,9 @@ public interface NodeService {
     /** Called when those plugins have started or failed. */
     default void started(ActiveNode node) {}
 
+    /** Called on an active member before its connector plugins are stopped. */
+    default void stopping() {}
+
     /**
      * Called on the active node for each stream of a broker node, on the event loop of that stream.
      *

@@ -2189,6 +2189,7 @@ paths:
                             directoryId: {type: string, description: 'The identity of the data directory, or empty before the founding'}
                             membership: {type: string, x-extensible-enum: [joining, voter, leaving]}
                             keys: {type: array, items: {type: string}, description: 'The fingerprints of the cluster keys, the presented one first'}
+                            standby: {type: [string, 'null'], x-extensible-enum: [loading, warm, cold, null], description: 'Whether a passive member has loaded the sessions, queues and retained messages; null in other roles'}
                       featureLevel: {type: integer}
                       toleratedFailures: {type: integer}
                       brokers:

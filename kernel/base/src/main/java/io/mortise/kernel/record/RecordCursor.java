@@ -33,6 +33,7 @@ public final class RecordCursor {
     private boolean stampInDeltas;
     private long storedBaseTimestamp;
     private int batchAttributes;
+    private int leaderEpoch;
     private long batchMaxTimestamp;
     private int position;
     private int limit;
@@ -76,6 +77,7 @@ public final class RecordCursor {
         this.stampInDeltas = OrderStamp.isInTimestampDeltas(batch, index);
         this.storedBaseTimestamp = BatchFormat.baseTimestamp(batch, index);
         this.batchAttributes = BatchFormat.attributes(batch, index);
+        this.leaderEpoch = BatchFormat.leaderEpoch(batch, index);
         this.batchMaxTimestamp = BatchFormat.maxTimestamp(batch, index);
         this.remaining = BatchFormat.recordCount(batch, index);
         this.position = from;
@@ -209,6 +211,11 @@ public final class RecordCursor {
     /** Returns the highest timestamp of the batch. */
     public long batchMaxTimestamp() {
         return batchMaxTimestamp;
+    }
+
+    /** Returns the epoch of the partition leader that appended the batch. */
+    public int leaderEpoch() {
+        return leaderEpoch;
     }
 
     /** See {@link BatchFormat#TIMESTAMP_AHEAD}. */

@@ -84,8 +84,6 @@ public final class BatchingDelay implements Runnable {
     private final Clock clock;
     private final long leastNanos;
     private final int mostTimes;
-    private final int leastCount;
-    private final double densePerNano;
     private int times = 1;
     private Seen without = new Seen();
     private Seen with = new Seen();
@@ -105,19 +103,6 @@ public final class BatchingDelay implements Runnable {
      * @param mostTimes the maximum pause, as a multiple of the minimum
      */
     public BatchingDelay(Clock clock, long leastNanos, int mostTimes) {
-        this(clock, leastNanos, mostTimes, DENSE_PER_SECOND, FEW);
-    }
-
-    /**
-     * Creates a delay for turns that are too costly for each message of a slower stream.
-     *
-     * @param densePerSecond the message rate below which no pause is made
-     * @param leastCount the number of messages that a turn needs to be followed by a pause
-     */
-    public BatchingDelay(
-            Clock clock, long leastNanos, int mostTimes, int densePerSecond, int leastCount) {
-        this.leastCount = leastCount;
-        this.densePerNano = densePerSecond / 1e9;
         this.clock = clock;
         this.leastNanos = leastNanos;
         this.mostTimes = mostTimes;
@@ -153,11 +138,11 @@ public final class BatchingDelay implements Runnable {
         }
         boolean rests = moment < MOMENTS ? moment % 2 == 1 && isDense() : worth;
         times = Math.clamp(count / MANY, 1, mostTimes);
-        return rests && count >= leastCount && count < ENOUGH * mostTimes;
+        return rests && count >= FEW && count < ENOUGH * mostTimes;
     }
 
     private boolean isDense() {
-        return without.messagesPerNano() >= densePerNano;
+        return without.messagesPerNano() >= DENSE_PER_SECOND / 1e9;
     }
 
     private void end(long elapsedNanos) {

@@ -22,7 +22,7 @@ class BatchingDelayTest {
     private static final long MINUTE_NANOS = 60_000_000_000L;
 
     private final FakeClock clock = new FakeClock();
-    private BatchingDelay rest = new BatchingDelay(clock, REST_NANOS, MAX_TIMES);
+    private final BatchingDelay rest = new BatchingDelay(clock, REST_NANOS, MAX_TIMES);
 
     /** What there is for a turn that begins so long after the one before. */
     @FunctionalInterface
@@ -49,16 +49,8 @@ class BatchingDelayTest {
     }
 
     @Test
-    void aStreamOfOneMessagePerTurnPausesOnlyIfThatCountIsEnough() {
-        Senders stream = nanos -> (int) (nanos / TURN_NANOS);
-        rest = new BatchingDelay(clock, 2 * TURN_NANOS, 1, 500, 3);
-        assertThat(rests(stream)).isZero();
-
-        rest = new BatchingDelay(clock, 2 * TURN_NANOS, 1, 500, 1);
-        assertThat(rests(stream)).isGreaterThan(0.85);
-
-        rest = new BatchingDelay(clock, 2 * TURN_NANOS, 1, 500, 1);
-        assertThat(rests(_ -> 1)).as("one sender that waits").isLessThan(0.02);
+    void aStreamOfOneMessagePerTurnDoesNotPause() {
+        assertThat(rests(_ -> 1)).isZero();
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.session.SessionRegistry;
@@ -16,6 +16,7 @@ import io.mortise.spi.Registration;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The steps of {@link ActiveServices} that differ between a single node and an elected member. */
@@ -30,8 +31,11 @@ interface ActiveRole {
 
     ConsoleAccess openConsole(BrokerSecurity security) throws IOException;
 
-    /** Makes the append order continue after that of earlier leaders or processes. */
-    void continueOrder(AppendOrder order) throws IOException;
+    /**
+     * Returns the sessions, queues and positions, which have not been started. Their append order
+     * continues after that of earlier leaders or processes.
+     */
+    ClientState openState(BrokerSecurity security) throws IOException;
 
     /**
      * Takes over the leases of broker nodes, before the sessions are started.
@@ -46,6 +50,9 @@ interface ActiveRole {
      * start.
      */
     Registration handOverAdminPorts(AdminRouter admin);
+
+    /** Stops the plugins that serve clients, when the node is closed. */
+    void stopServing(Set<PluginKind> kinds) throws InterruptedException;
 
     /** Returns the control socket if the node has opened it already. */
     @Nullable ControlServer control();

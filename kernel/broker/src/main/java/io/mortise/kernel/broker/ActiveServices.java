@@ -44,7 +44,6 @@ import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.delivery.lookup.StampRecovery;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.held.BrokerHeldMessages;
-import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.load.Load;
 import io.mortise.kernel.metadata.Metadata;
@@ -73,12 +72,10 @@ import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.GroupUpkeep;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.MetadataUsers;
-import io.mortise.kernel.security.QuotaKey;
 import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.session.TenantState;
-import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.transaction.PluginTransactions;
 import io.mortise.spi.Refusal;
@@ -86,7 +83,6 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Principal;
-import io.mortise.spi.storage.KeyValueSpace;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,9 +109,6 @@ import java.util.random.RandomGenerator;
 final class ActiveServices {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveServices.class);
 
-    /** The transaction timeout of connectors, which equals the default of Kafka's producer. */
-    private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
-
     private final NodeComponents node;
     private final ActiveRole role;
     private final Closings closings;
@@ -139,7 +132,6 @@ final class ActiveServices {
     private final Metadata metadata;
     private final String clusterId;
     private final BrokerSecurity security;
-    private final TenantQuotas quotas;
 
     private volatile @Nullable ConsoleAccess console;
     private volatile @Nullable NodeBroker broker;
@@ -174,7 +166,6 @@ final class ActiveServices {
                 options.config().metadata().clusterId() == null ? named : directory.clusterId();
         this.security = role.openSecurity();
         security.denyWrites(TopicNames::isClientEvents);
-        this.quotas = NodeParts.quotas(node.core());
     }
 
     /** Starts the components in order. Returns before stored sessions and queues are replayed. */
@@ -237,41 +228,18 @@ final class ActiveServices {
     }
 
     private void openPluginsThatServe() throws IOException, InterruptedException {
-        DeliveryServices logged = NodeParts.delivery(node.core(), topics, security, quotas);
-        role.continueOrder(logged.order());
-        var positions = new Positions(logged, new StateCounters(metrics.kernel()));
-        CompletionStage<Void> positionsRead = positions.start();
-        var transactions =
-                new Transactions(positions, metadata::allocateProducerIds, TRANSACTION_NANOS);
-        var heldLimits =
-                new HeldLimits(
-                        options.config().heldMessages().maxPerTopic(),
-                        options.config().heldMessages().maxPerTenant(),
-                        Runtime.getRuntime().maxMemory() / 2,
-                        tenant -> quotas.limitOf(tenant, QuotaKey.DELAYED_BYTES));
-        var held =
-                closings.add(
-                        new BrokerHeldMessages(
-                                logged, transactions::producerId, heldLimits, metrics.kernel()),
-                        BrokerHeldMessages::close);
-        DeliveryServices services = logged.with(held);
-
-        var queues =
-                closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
-        memory.reserveForRecovery(queues::recoveryBytes);
+        ClientState state = role.openState(security);
+        TenantQuotas quotas = state.quotas();
+        DeliveryServices services = state.services();
+        Positions positions = state.positions();
+        Transactions transactions = state.transactions();
+        BrokerHeldMessages held = state.held();
+        QueueRegistry queues = state.queues();
+        SessionRegistry sessions = state.sessions();
+        CompletionStage<Void> positionsRead = state.activate();
         CompletionStage<Void> recovered =
                 StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
-        var sessions =
-                closings.add(
-                        new SessionRegistry(
-                                services,
-                                queues,
-                                random,
-                                metrics.kernel(),
-                                openStateIndex(),
-                                new BrokerSessionMetadata(metadata, security, quotas)),
-                        SessionRegistry::close);
         Consumer<ClientSupervisor> serveBrokerNodes = role.lendSessions(sessions, services, quotas);
         CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
         topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
@@ -358,12 +326,12 @@ final class ActiveServices {
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);
         TopologyRoutes.add(admin, protocols);
-        TenantState state = sessions.tenantState();
+        TenantState usage = sessions.tenantState();
         var stateUsage =
                 new QuotaUsage.State(
-                        state::countSessions,
-                        state::retainedMessages,
-                        state::retainedBytes,
+                        usage::countSessions,
+                        usage::retainedMessages,
+                        usage::retainedBytes,
                         held::bytesOf);
         TenantRoutes.add(
                 admin,
@@ -404,7 +372,7 @@ final class ActiveServices {
         if (node.core().services().pluginKinds().contains(PluginKind.CONNECTOR)) {
             serving.add(PluginKind.CONNECTOR);
         }
-        closings.push(() -> plugins.stopKinds(serving));
+        closings.push(() -> role.stopServing(serving));
         try (Registration _ = role.handOverAdminPorts(admin)) {
             plugins.start(serving);
         }
@@ -509,12 +477,6 @@ final class ActiveServices {
                         clusterId,
                         BrokerLifecycle.version());
         return new BackupSource(about, metadata, topics, logs, files.below("plugins"), scheduler);
-    }
-
-    /** Opens the session index, or returns null if sessions stay in memory. */
-    private @Nullable KeyValueSpace openStateIndex() throws IOException {
-        String index = options.stateIndex();
-        return index.isEmpty() ? null : logs.openSpace(index, "sessions");
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {

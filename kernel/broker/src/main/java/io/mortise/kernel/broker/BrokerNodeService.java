@@ -64,12 +64,15 @@ final class BrokerNodeService implements AutoCloseable {
     /** The time in which a node must replace a stream that has closed. */
     private static final int RECONNECT_TICKS = 2 * ActiveNodeLink.TICKS_PER_SECOND;
 
+    private static final long SHORT_RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final NodeCore node;
     private final ClusterNode cluster;
     private final DeliveryServices services;
     private final SessionLending lending;
     private final TenantQuotas quotas;
     private final long term;
+    private final long electedNanos;
     private final int timeoutSeconds;
     private final List<DedicatedLoop> loops = new ArrayList<>();
 
@@ -92,8 +95,16 @@ final class BrokerNodeService implements AutoCloseable {
         this.lending = lending;
         this.quotas = quotas;
         this.term = cluster.replicator().term();
+        this.electedNanos = services.clock().nanoTime();
         this.timeoutSeconds = requireNonNull(node.config().cluster()).brokerTimeoutSeconds();
         cluster.brokers().all().forEach(this::add);
+        cluster.link()
+                .serveStreams(
+                        request ->
+                                CompletableFuture.supplyAsync(
+                                                () -> NodeJson.decode(request, BrokerHello.class),
+                                                services.scheduler()::execute)
+                                        .thenCompose(this::answer));
     }
 
     /**
@@ -102,13 +113,6 @@ final class BrokerNodeService implements AutoCloseable {
      */
     void start(ClientSupervisor clients) {
         supervisor = clients;
-        cluster.link()
-                .serveStreams(
-                        request ->
-                                CompletableFuture.supplyAsync(
-                                                () -> NodeJson.decode(request, BrokerHello.class),
-                                                services.scheduler()::execute)
-                                        .thenCompose(this::answer));
         node.listeners()
                 .includeClients(visitor -> nodes.values().forEach(it -> it.visitClients(visitor)));
         node.listeners()
@@ -139,6 +143,9 @@ final class BrokerNodeService implements AutoCloseable {
         if (!isLeading()) {
             return completedFuture(new StreamAnswer(new byte[0], null));
         }
+        if (supervisor == null) {
+            return completedFuture(answerWhileRecovering(hello));
+        }
         if (hello.anonymous() && !node.config().anonymous()) {
             return completedFuture(
                     refusal(
@@ -163,6 +170,19 @@ final class BrokerNodeService implements AutoCloseable {
                 .exceptionally(
                         failure ->
                                 refusal(Outcome.REFUSED, TopicRoutes.refusal(failure).message()));
+    }
+
+    /**
+     * An empty answer keeps the request waiting for the start. If that takes long, a node with a
+     * lease learns that it may keep its clients.
+     */
+    private StreamAnswer answerWhileRecovering(BrokerHello hello) {
+        boolean prolonged = services.clock().nanoTime() - electedNanos > SHORT_RECOVERY_NANOS;
+        return new StreamAnswer(
+                prolonged && nodes.containsKey(hello.token())
+                        ? NodeJson.encode(BrokerHello.Answer.RECOVERING)
+                        : new byte[0],
+                null);
     }
 
     private static StreamAnswer refusal(Outcome outcome, String why) {

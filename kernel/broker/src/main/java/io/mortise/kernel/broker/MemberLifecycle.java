@@ -11,6 +11,7 @@ import io.mortise.kernel.cluster.ClusterBundlePeers;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.NodeDescription;
+import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
@@ -31,6 +32,7 @@ import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.security.AdministratorImport;
@@ -39,9 +41,11 @@ import io.mortise.kernel.session.SessionLending;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration.Alarm;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.storage.KeyValueSpace;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +54,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -72,6 +77,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     private final ClusterNode cluster;
     private final NodeCore core;
     private final NodeComponents node;
+    private final PlannedStop stop;
 
     /** Null unless this node has only the role {@code journal}. */
     private final @Nullable JournalRole journal;
@@ -81,6 +87,12 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     // Both are null until the node is connected.
     private volatile @Nullable MemberRelay relay;
     private volatile @Nullable PassiveServices passive;
+
+    /** Null until the node has joined, on a journal node, and if its state index has failed. */
+    private volatile @Nullable FollowedState followed;
+
+    /** True once the node has joined its group. */
+    private volatile boolean joined;
 
     /**
      * Opens the node without connecting it.
@@ -140,6 +152,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                             () -> Math.max(2, cluster.size()));
             closings.push(ClusterDefinitions.onTopics(metadata, node.topics()::usePolicy));
             closings.push(cluster); // leaves the group before the logs are closed
+            this.stop = new PlannedStop(core, cluster, this::resign);
+            closings.push(stop::leaving);
             CLUSTER_ALARMS.forEach(kind -> core.alarms().add(kind, () -> clusterAlarms(kind)));
             storage.monitor(this::acceptsClients);
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
@@ -205,7 +219,16 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                 endpoints,
                 shared::digests,
                 lastFailure,
-                node.readiness()::ready);
+                node.readiness()::ready,
+                this::standby);
+    }
+
+    private Standby standby() {
+        FollowedState state = followed;
+        if (state != null) {
+            return state.standby();
+        }
+        return journal != null ? Standby.WARM : joined ? Standby.COLD : Standby.LOADING;
     }
 
     /** Returns the state that {@code /health/ready} reports, in any role. */
@@ -222,6 +245,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         if (journal != null) {
             return true;
         }
+        followState();
+        joined = true;
         // Loading the protocols' classes would take a large part of a failover.
         Replicator replicator = cluster.replicator();
         core.environment()
@@ -235,6 +260,24 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                                                         replicator.role()
                                                                 == Replicator.Role.PASSIVE));
         return true;
+    }
+
+    private void followState() {
+        try {
+            followed = new FollowedState(node, newState(openSecurity()));
+        } catch (IOException | RefusedException failed) {
+            LOG.warn(
+                    "Node {} loads the sessions and queues only when it is elected: {}",
+                    cluster.nodeId(),
+                    PlainFailure.text(failed));
+        }
+    }
+
+    private ClientState newState(BrokerSecurity security) throws IOException {
+        KeyValueSpace index = ClientState.openIndex(node);
+        TenantQuotas quotas = NodeParts.quotas(core);
+        DeliveryServices logged = NodeParts.delivery(core, node.topics(), security, quotas);
+        return new ClientState(node, security, quotas, logged, index);
     }
 
     /** Starts serving clients. If this fails, the caller must close the node. */
@@ -252,6 +295,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         // Without a lease no request can be answered, so waiting for it delays no other client.
         listeners().fenceInput(cluster.replicator()::awaitLease);
         serve(this);
+        closings.push(stop::stopConnectors);
         AdminForwarding.serve(cluster.link(), administration()::handle);
     }
 
@@ -289,6 +333,12 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     void abandon() {
         node.readiness().stopping();
         requireNonNull(relay).close();
+        stop.leaving();
+        resign();
+        close();
+    }
+
+    private void resign() {
         listeners().disconnectAll();
         plugins().skipDraining();
         try {
@@ -297,7 +347,6 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             LOG.error("Failed to give up the leadership; continuing to close the node", failed);
         }
         node.logs().abandon(new Refusal(Reason.NOT_LEADER, "this node is not the leader any more"));
-        close();
     }
 
     /** Describes the plugins and the recovery that have failed on this active node. */
@@ -337,8 +386,17 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     @Override
-    public void continueOrder(AppendOrder order) {
+    public ClientState openState(BrokerSecurity security) throws IOException {
+        FollowedState earlier = followed;
+        ClientState state = earlier == null ? newState(security) : earlier.take();
+        AppendOrder order = state.services().order();
         order.advanceTo(cluster.replicator().trackOrder(order::issued));
+        return state;
+    }
+
+    @Override
+    public void stopServing(Set<PluginKind> kinds) throws InterruptedException {
+        stop.stopServing(kinds);
     }
 
     @Override

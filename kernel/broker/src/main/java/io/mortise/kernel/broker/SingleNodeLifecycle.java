@@ -9,7 +9,6 @@ import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
@@ -207,11 +206,21 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     @Override
-    public void continueOrder(AppendOrder order) throws IOException {
-        closings.add(
+    public ClientState openState(BrokerSecurity security) throws IOException {
+        TenantQuotas quotas = NodeParts.quotas(core);
+        DeliveryServices logged = NodeParts.delivery(core, node.topics(), security, quotas);
+        closings.push(
                 new OrderClockFile(
-                        core.files(), order, options.clock(), core.environment().scheduler()),
-                OrderClockFile::close);
+                        core.files(),
+                        logged.order(),
+                        options.clock(),
+                        core.environment().scheduler()));
+        return new ClientState(node, security, quotas, logged, ClientState.openIndex(node));
+    }
+
+    @Override
+    public void stopServing(Set<PluginKind> kinds) {
+        core.plugins().stopKinds(kinds);
     }
 
     @Override

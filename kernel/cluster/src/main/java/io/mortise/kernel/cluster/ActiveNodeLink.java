@@ -61,6 +61,10 @@ public final class ActiveNodeLink implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActiveNodeLink.class);
     private static final int GIVE_UP_SECONDS = 30;
+
+    /** The longest recovery of an elected node for which this node keeps its clients. */
+    private static final int MAX_RECOVERY_SECONDS = 600;
+
     private static final int LEAVE_SECONDS = 5;
 
     /** The node's services. They are called on the event loop. */
@@ -100,6 +104,10 @@ public final class ActiveNodeLink implements AutoCloseable {
     private @Nullable NodeStream stream;
     private BrokerLeases.@Nullable Report reported;
     private int silentTicks;
+
+    /** The value of {@link #silentTicks} when an elected node last said that it is recovering. */
+    private int recoveryTicks;
+
     private boolean closed;
 
     /** Null unless this node has a lease. */
@@ -203,6 +211,7 @@ public final class ActiveNodeLink implements AutoCloseable {
 
     private void tick() {
         silentTicks = stream != null && stream.takeHeard() ? 0 : silentTicks + 1;
+        recoveryTicks = Math.min(recoveryTicks, silentTicks);
         silent = silentTicks >= 2 * TICKS_PER_SECOND;
         Active last = active;
         if (stream != null && last != null) {
@@ -212,7 +221,7 @@ public final class ActiveNodeLink implements AutoCloseable {
                 stream.close();
             }
         }
-        if (last != null && silentTicks > GIVE_UP_SECONDS * TICKS_PER_SECOND) {
+        if (last != null && silentTicks - recoveryTicks > GIVE_UP_SECONDS * TICKS_PER_SECOND) {
             giveUp("it has reached no active node for " + GIVE_UP_SECONDS + " s");
         }
         if (stream == null || silentTicks >= TICKS_PER_SECOND) {
@@ -265,17 +274,23 @@ public final class ActiveNodeLink implements AutoCloseable {
                                         kept.put(member, connection);
                                         return;
                                     } else if (!closed && request.token().equals(hello.token())) {
-                                        answered(
-                                                new Active(
-                                                        member,
-                                                        NodeJson.decode(
-                                                                response, BrokerHello.Answer.class),
-                                                        relay),
-                                                connection);
+                                        var answer =
+                                                NodeJson.decode(response, BrokerHello.Answer.class);
+                                        if (answer.equals(BrokerHello.Answer.RECOVERING)) {
+                                            recovering(member, connection);
+                                            return;
+                                        }
+                                        answered(new Active(member, answer, relay), connection);
                                     }
                                     connection.disconnect();
                                 },
                                 link.eventLoop());
+    }
+
+    private void recovering(Peer member, PeerClient connection) {
+        failures.put(member.id(), BrokerHello.Answer.RECOVERING.why());
+        kept.put(member, connection);
+        recoveryTicks = Math.min(silentTicks, MAX_RECOVERY_SECONDS * TICKS_PER_SECOND);
     }
 
     private void failed(Peer member, String why) {

@@ -35,6 +35,10 @@ public record BrokerHello(
             long term,
             int timeoutSeconds,
             List<String> authenticators) {
+        /** The answer of an elected node until it has replayed the sessions. */
+        public static final Answer RECOVERING =
+                refusal(Outcome.REFUSED, "it is recovering the sessions");
+
         public static Answer refusal(Outcome outcome, String why) {
             return new Answer(outcome, why, -1, 0, 0, List.of());
         }

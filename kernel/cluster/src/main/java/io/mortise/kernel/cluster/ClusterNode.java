@@ -163,8 +163,7 @@ public final class ClusterNode implements AutoCloseable {
                         ReplicationOptions.of(
                                 config.electionTimeoutMillis(),
                                 config.maxRaftLogBytes(),
-                                config.copyBytesPerSecond(),
-                                config.journal() == null),
+                                config.copyBytesPerSecond()),
                         files,
                         metadata,
                         faults,
@@ -524,7 +523,8 @@ public final class ClusterNode implements AutoCloseable {
                         .map(NodeInventory.Plugin::id)
                         .collect(Collectors.toSet()),
                 monitor.health(logs),
-                inventory);
+                inventory,
+                self.standby().get());
     }
 
     /**
@@ -594,6 +594,7 @@ public final class ClusterNode implements AutoCloseable {
                 .forEach(it -> LOG.warn("The configuration of {}", it));
         if (replicator.role() == Role.ACTIVE) {
             Objects.requireNonNull(controller).check(now, own);
+            replicator.preferSuccessors(now.warmNodes());
             registry.update(nodeId, own);
             peers.forEach(this::register);
         }

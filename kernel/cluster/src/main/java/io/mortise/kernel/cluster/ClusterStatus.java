@@ -3,11 +3,14 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.spi.broker.NodeResources;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * One node's view of its cluster, as the admin API shows it.
@@ -38,6 +41,14 @@ public record ClusterStatus(
         return members.stream().anyMatch(it -> it.id() == nodeId && it.inSync());
     }
 
+    /** Returns the passive nodes that are in sync and can take over without a replay. */
+    Set<Integer> warmNodes() {
+        return members.stream()
+                .filter(it -> it.inSync() && Standby.WARM.text().equals(it.standby()))
+                .map(NodeStatus::id)
+                .collect(Collectors.toSet());
+    }
+
     /**
      * One member of the cluster.
      *
@@ -51,6 +62,7 @@ public record ClusterStatus(
      * @param directoryId the identity of its data directory, or empty before the founding
      * @param membership {@code joining}, {@code voter} or {@code leaving}
      * @param keys the fingerprints of its cluster keys, beginning with the one that it presents
+     * @param standby {@code loading}, {@code warm} or {@code cold} if it is passive, otherwise null
      */
     public record NodeStatus(
             int id,
@@ -63,7 +75,8 @@ public record ClusterStatus(
             @Nullable Integer maxFeatureLevel,
             String directoryId,
             String membership,
-            List<String> keys) {
+            List<String> keys,
+            @Nullable String standby) {
         public boolean reachable() {
             return !role.equals(ClusterView.UNREACHABLE);
         }

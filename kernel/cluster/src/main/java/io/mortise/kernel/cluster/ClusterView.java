@@ -190,7 +190,10 @@ final class ClusterView {
                 report == null ? null : report.maxFeatureLevel(),
                 peer.directoryId(),
                 peer.membership().text(),
-                report == null ? List.of() : report.inventory().keys());
+                report == null ? List.of() : report.inventory().keys(),
+                report != null && role.equals(NodeRole.PASSIVE.text())
+                        ? report.standby().text()
+                        : null);
     }
 
     /** Returns a node's role. A deposed node reopens, although its last report may not say so. */

@@ -4,6 +4,7 @@
 package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.member.NodeInventory;
+import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.spi.broker.Broker.Endpoint;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  *     not block
  * @param lastFailure why the node left its cluster before this opening, or null if it has not
  * @param ready returns true while the node is active and ready to serve clients; must not block
+ * @param standby must not block
  */
 public record NodeDescription(
         String version,
@@ -29,7 +31,8 @@ public record NodeDescription(
         List<Endpoint> endpoints,
         Supplier<Map<String, String>> settings,
         @Nullable String lastFailure,
-        BooleanSupplier ready) {
+        BooleanSupplier ready,
+        Supplier<Standby> standby) {
     public NodeDescription {
 
         endpoints = List.copyOf(endpoints);

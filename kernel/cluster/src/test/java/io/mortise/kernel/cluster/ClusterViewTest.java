@@ -14,6 +14,7 @@ import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.ReplicaHealth;
+import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.spi.admin.Administration.Alarm;
 
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,8 @@ final class ClusterViewTest {
                 1,
                 plugins,
                 ReplicaHealth.GOOD,
-                NodeInventory.UNKNOWN);
+                NodeInventory.UNKNOWN,
+                Standby.WARM);
     }
 
     private static PeerStatus reachable(int id, String defaults) {

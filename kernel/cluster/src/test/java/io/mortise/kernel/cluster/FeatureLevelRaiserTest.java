@@ -11,6 +11,7 @@ import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.ReplicaHealth;
+import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.kernel.metadata.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ final class FeatureLevelRaiserTest {
                         maxLevel,
                         Set.of(),
                         ReplicaHealth.GOOD,
-                        NodeInventory.UNKNOWN);
+                        NodeInventory.UNKNOWN,
+                        Standby.WARM);
         return new PeerStatus(1, reachable, report, 0, null);
     }
 

@@ -107,7 +107,7 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
     }
 
     /**
-     * Creates the service, and resumes the held messages of an earlier run.
+     * Creates the service, which writes nothing before {@link #resume} or its first call.
      *
      * @param producerIds supplies a new, unique producer id on each call
      */
@@ -125,6 +125,10 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
                 "mortise_held_messages",
                 "Messages that wait until they are due or committed",
                 this::size);
+    }
+
+    /** Loads the held messages of an earlier run in the background. */
+    public void resume() {
         if (any()) {
             serialExecutor.execute(this::open);
         }

@@ -53,6 +53,11 @@ public final class Positions {
         this.ends = new TransactionMarkerWriter(services);
     }
 
+    /** Returns the log that a passive node may follow before {@link #start}. */
+    public StateLog<?> stateLog() {
+        return log;
+    }
+
     /**
      * Loads the stored positions, and ends the transactions that a crash left open. The stage
      * completes when all positions are loaded.

@@ -64,6 +64,11 @@ public final class LogScan implements LogCursor.Reader {
          * then.
          */
         default void endOfRead() {}
+
+        /** Returns the reason to end the scan early, or null to continue. */
+        default @Nullable Refusal failure() {
+            return null;
+        }
     }
 
     /** A callback for damaged offsets, called in log order between the surrounding records. */
@@ -92,7 +97,8 @@ public final class LogScan implements LogCursor.Reader {
         this(partition, scheduler, from, visitor, lost, done, Visibility.SEQUENCED);
     }
 
-    private LogScan(
+    /** Creates a scan of the records that are visible in the given way. */
+    LogScan(
             Partition partition,
             Scheduler scheduler,
             long from,
@@ -132,8 +138,9 @@ public final class LogScan implements LogCursor.Reader {
     }
 
     private void step() {
-        if (next >= end) {
-            done.accept(null);
+        Refusal failure = visitor.failure();
+        if (failure != null || next >= end) {
+            done.accept(failure);
             return;
         }
         FetchedBatches cached = cursor.read(next, STEP_BYTES);
@@ -154,7 +161,7 @@ public final class LogScan implements LogCursor.Reader {
             visitor.endOfRead();
         }
         if (next <= from) {
-            done.accept(null);
+            done.accept(visitor.failure());
         } else {
             scheduler.execute(this::step);
         }

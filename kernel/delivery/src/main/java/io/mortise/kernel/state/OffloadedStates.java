@@ -151,6 +151,15 @@ final class OffloadedStates<V> {
         return at.offset();
     }
 
+    /** Deletes a shard's rows and its checkpoint, so that the next replay rebuilds them. */
+    void discard(StateLog.Shard<V> shard) {
+        try {
+            index.clear(shard.index);
+        } catch (IOException | IllegalStateException e) {
+            failed(e);
+        }
+    }
+
     /**
      * Returns true if a checkpoint is usable. It is not if a power loss truncated the log before
      * it, or if compaction may have removed a later tombstone.
@@ -288,6 +297,7 @@ final class OffloadedStates<V> {
         final StateIndex.Checkpoint at;
         final Partition partition;
         final long writes;
+        final int shardEpoch;
 
         Snapshot(StateLog.Shard<V> shard, Partition partition, long end, long atMillis) {
             ShardTracker shelf = shelf(shard);
@@ -296,10 +306,11 @@ final class OffloadedStates<V> {
             this.before = shelf.dirty;
             this.changes = index.new Changes(shard.index);
             this.writes = shelf.writes;
+            this.shardEpoch = shard.epoch;
             this.at =
                     new StateIndex.Checkpoint(
                             partition.topic().id(),
-                            shard.epoch,
+                            shard.epoch == -1 ? shard.readEpoch : shard.epoch,
                             end,
                             atMillis,
                             shard.tallies.clone());
@@ -334,7 +345,8 @@ final class OffloadedStates<V> {
         shard.lock.lock();
         try {
             ShardTracker shelf = shelf(shard);
-            if (partition == null || shelf.writing || shard.epoch == -1 || closed) {
+            boolean loaded = shard.epoch != -1 || shard.followed != null;
+            if (partition == null || shelf.writing || !loaded || closed) {
                 return;
             }
             if (shelf.dirty.isEmpty()) {
@@ -392,7 +404,7 @@ final class OffloadedStates<V> {
         picture.shard.lock.lock();
         try {
             return closed
-                    || picture.shard.epoch != picture.at.epoch()
+                    || picture.shard.epoch != picture.shardEpoch
                     || shelf(picture.shard).writes != picture.writes;
         } finally {
             picture.shard.lock.unlock();

@@ -76,6 +76,10 @@ final class ReplayLosses {
         return unreadable;
     }
 
+    boolean hasDamage() {
+        return !ranges.isEmpty();
+    }
+
     boolean any() {
         return !ranges.isEmpty() || !lost.isEmpty();
     }

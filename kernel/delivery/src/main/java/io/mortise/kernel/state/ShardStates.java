@@ -10,7 +10,9 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Applies the replayed or newly appended events of a {@link StateLog} to the states in memory. */
 final class ShardStates<V> {
@@ -91,6 +93,7 @@ final class ShardStates<V> {
         tally(shard, state, 1);
         if (state == null) {
             shard.states.remove(key);
+            shard.unfolded.remove(key);
             return;
         }
         shard.states.put(key, state);
@@ -127,6 +130,7 @@ final class ShardStates<V> {
             sleeping.changing(shard, key, shard.states.get(key));
         }
         V removed = shard.states.remove(key);
+        shard.unfolded.remove(key);
         tally(shard, removed, -1);
         codec.apply(key, removed, null);
     }
@@ -135,6 +139,24 @@ final class ShardStates<V> {
         if (state != null) {
             codec.tally(state, sign, shard.tallies);
         }
+    }
+
+    /** Drops the keys of deleted states from the fading ones, as only the leader's cleaner does. */
+    void pruneFading(Shard<V> shard) {
+        shard.lock.lock();
+        try {
+            if (shard.fading.size() > 2 * shard.prunedFading) {
+                Set<String> seen = new HashSet<>();
+                shard.fading.removeIf(key -> !canExpire(shard.states.get(key)) || !seen.add(key));
+                shard.prunedFading = shard.fading.size();
+            }
+        } finally {
+            shard.lock.unlock();
+        }
+    }
+
+    private boolean canExpire(@Nullable V state) {
+        return state != null && codec.canExpire(state);
     }
 
     /** Removes all states of a shard. */
@@ -147,6 +169,7 @@ final class ShardStates<V> {
             shard.packed.clear();
             shard.unfolded.clear();
             shard.fading.clear();
+            shard.followed = null;
             Arrays.fill(shard.tallies, 0);
             if (sleeping != null) {
                 sleeping.cleared(shard);

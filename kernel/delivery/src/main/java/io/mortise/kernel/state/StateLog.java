@@ -95,6 +95,15 @@ public final class StateLog<V> {
          */
         int epoch = -1;
 
+        /** The leader epoch of the last record that a replay has read. */
+        int readEpoch = -1;
+
+        /** The losses so far if a {@link StateFollower} has loaded the states up to the end. */
+        @Nullable ReplayLosses followed;
+
+        /** The size of {@link #fading} after a follower has last pruned it. */
+        int prunedFading;
+
         Shard(int index) {
             this.index = index;
         }
@@ -154,6 +163,10 @@ public final class StateLog<V> {
         return name;
     }
 
+    StateReplay<V> replay() {
+        return replay;
+    }
+
     /** Returns the shard of a key. */
     public Shard<V> shard(String key) {
         return shards.get(shardIndex(key));
@@ -192,7 +205,8 @@ public final class StateLog<V> {
     }
 
     /**
-     * Finds or creates the topic and replays it. The stage completes when all states are loaded.
+     * Finds or creates the topic and replays it, or the part that a stopped {@link StateFollower}
+     * has not read. The stage completes when all states are loaded.
      */
     public CompletionStage<Void> open() {
         Topic found = services.topics().find(TenantId.DEFAULT, name);

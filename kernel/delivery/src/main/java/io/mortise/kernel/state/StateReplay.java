@@ -6,9 +6,11 @@ package io.mortise.kernel.state;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.state.StateLog.Shard;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Partition.Visibility;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -24,9 +26,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Loads the states of a {@link StateLog} from its topic, at startup and after a log has failed. */
+/**
+ * Loads the states of a {@link StateLog} from its topic: at startup, after a log has failed, and
+ * step by step on a passive node.
+ */
 final class StateReplay<V> {
     private static final Logger LOG = LoggerFactory.getLogger(StateReplay.class);
     private static final long RETRY_NANOS = 20_000_000L;
@@ -39,6 +46,9 @@ final class StateReplay<V> {
 
     /** The delay before a failed reload of a shard is retried. */
     private static final long RELOAD_RETRY_NANOS = 2_000_000_000L;
+
+    private static final Refusal OVERTAKEN =
+            new Refusal(Reason.NOT_READY, "compaction has removed records that were not read yet");
 
     private final StateLog<V> log;
     private final StateCodec<V> codec;
@@ -102,28 +112,99 @@ final class StateReplay<V> {
             return;
         }
         int epoch = partition.leaderEpoch();
+        read(
+                shard,
+                partition,
+                Visibility.SEQUENCED,
+                () -> null,
+                (losses, failure) -> loaded(shard, epoch, losses, done, failure));
+    }
+
+    /**
+     * Applies the committed records that a passive node has not read yet. The shard's epoch stays
+     * unknown, so nothing can be appended. After a failure the shard has no states.
+     *
+     * @param objection returns a reason to stop reading, or null
+     * @param done receives the failure, or null
+     */
+    void follow(
+            Shard<V> shard,
+            Partition replica,
+            Supplier<@Nullable Refusal> objection,
+            Consumer<@Nullable Refusal> done) {
+        read(
+                shard,
+                replica,
+                Visibility.COMMITTED,
+                objection,
+                (losses, failure) -> {
+                    Refusal refusal =
+                            failure == null && losses.hasDamage()
+                                    ? new Refusal(Reason.CORRUPT, "its log is damaged")
+                                    : failure;
+                    if (refusal == null) {
+                        shard.followed = losses;
+                        states.pruneFading(shard);
+                    } else {
+                        states.clear(shard);
+                    }
+                    done.accept(refusal);
+                });
+    }
+
+    /** Returns true if a follower has applied all committed records of a shard. */
+    boolean isCurrent(Shard<V> shard, Partition replica) {
+        return shard.followed != null && shard.end == replica.highWatermark();
+    }
+
+    /** Writes the states that a follower has changed to the index, if there is one. May block. */
+    void flushFollowed(Shard<V> shard, Partition replica) {
+        if (sleeping != null && shard.followed != null) {
+            sleeping.flush(shard, replica);
+        }
+    }
+
+    /** Removes the states that a follower has loaded. */
+    void unfollow(Shard<V> shard) {
+        states.clear(shard);
+    }
+
+    /** Reads a shard from the offset that a follower has reached, or else from its beginning. */
+    private void read(
+            Shard<V> shard,
+            Partition partition,
+            Visibility sees,
+            Supplier<@Nullable Refusal> objection,
+            BiConsumer<ReplayLosses, @Nullable Refusal> done) {
+        if (shard.followed != null && shard.end > partition.logEndOffset()) {
+            states.clear(shard);
+        }
+        ReplayLosses earlier = shard.followed;
+        shard.followed = null;
+        ReplayLosses losses = earlier == null ? new ReplayLosses() : earlier;
         try {
-            shard.end =
-                    sleeping == null
-                            ? partition.logStartOffset()
-                            : sleeping.begin(shard, partition);
+            if (earlier == null) {
+                shard.end =
+                        sleeping == null
+                                ? partition.logStartOffset()
+                                : sleeping.begin(shard, partition);
+            }
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
-            LOG.error(
-                    "Cannot load shard {} of {}: its state index is unreadable",
-                    shard.index,
-                    log.name(),
-                    e);
-            done.completeExceptionally(e);
+            String problem = "its state index is unreadable: " + e;
+            done.accept(losses, new Refusal(Reason.STORAGE_FAILED, problem));
             return;
         }
-        ReplayLosses losses = new ReplayLosses();
+        long end =
+                sees == Visibility.COMMITTED ? partition.highWatermark() : partition.logEndOffset();
+        var records = new Records(shard, partition, losses, earlier != null, objection);
         new LogScan(
                         partition,
                         services.scheduler(),
                         shard.end,
-                        new Records(shard, partition, losses),
+                        records,
                         (from, to) -> lost(shard, losses, from, to),
-                        failure -> loaded(shard, epoch, losses, done, failure))
+                        failure -> done.accept(losses, records.finish(end, failure)),
+                        sees)
                 .start();
     }
 
@@ -143,8 +224,7 @@ final class StateReplay<V> {
             int epoch,
             ReplayLosses losses,
             CompletableFuture<Void> done,
-            @Nullable Refusal failure) {
-        Refusal refusal = failure == null ? losses.unreadable() : failure;
+            @Nullable Refusal refusal) {
         if (refusal == null) {
             opened(shard, epoch, losses);
             done.complete(null);
@@ -203,15 +283,57 @@ final class StateReplay<V> {
         private final List<Entry> entries = new ArrayList<>();
         private final Map<String, Long> lastWholeOffsets = new HashMap<>();
 
-        Records(Shard<V> shard, Partition partition, ReplayLosses losses) {
+        private final Supplier<@Nullable Refusal> objection;
+
+        /**
+         * True if the read continues an earlier one. A gap in its offsets may then have held a
+         * tombstone for a state that is loaded.
+         */
+        private final boolean resumes;
+
+        private long nextOffset;
+        private @Nullable Refusal failure;
+
+        Records(
+                Shard<V> shard,
+                Partition partition,
+                ReplayLosses losses,
+                boolean resumes,
+                Supplier<@Nullable Refusal> objection) {
             this.shard = shard;
             this.partition = partition;
             this.losses = losses;
+            this.resumes = resumes;
+            this.objection = objection;
+            this.nextOffset = shard.end;
+        }
+
+        @Override
+        public @Nullable Refusal failure() {
+            return failure == null ? objection.get() : failure;
+        }
+
+        /** Ends a scan that had to reach {@code end}, and returns its failure or null. */
+        @Nullable Refusal finish(long end, @Nullable Refusal ofScan) {
+            Refusal result = ofScan == null && resumes && nextOffset < end ? OVERTAKEN : ofScan;
+            if (result == null) {
+                shard.end = Math.max(shard.end, end);
+                return losses.unreadable();
+            }
+            if (sleeping != null && result.equals(OVERTAKEN)) {
+                sleeping.discard(shard);
+            }
+            return result;
         }
 
         @Override
         public void record(
                 @Nullable String key, @Nullable ByteBuf value, RecordCursor record, long offset) {
+            if (resumes && offset != nextOffset) {
+                failure = OVERTAKEN;
+            }
+            nextOffset = offset + 1;
+            shard.readEpoch = record.leaderEpoch();
             if (key == null) {
                 return;
             }
@@ -229,6 +351,19 @@ final class StateReplay<V> {
 
         @Override
         public void endOfRead() {
+            try {
+                if (failure == null) {
+                    applyEntries();
+                }
+            } catch (RuntimeException e) {
+                LOG.debug("Cannot apply a record of shard {} of {}", shard.index, log.name(), e);
+                failure = new Refusal(Reason.INTERNAL_ERROR, "a record cannot be applied: " + e);
+            }
+            entries.clear();
+            lastWholeOffsets.clear();
+        }
+
+        private void applyEntries() {
             counters.replayed.add(entries.size());
             for (Entry entry : entries) {
                 if (entry.slot < 0
@@ -240,8 +375,6 @@ final class StateReplay<V> {
                     sleeping.replayed(shard, partition);
                 }
             }
-            entries.clear();
-            lastWholeOffsets.clear();
         }
 
         private void apply(Entry entry) {

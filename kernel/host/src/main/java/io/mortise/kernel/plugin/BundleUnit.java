@@ -14,10 +14,12 @@ import java.io.InputStream;
 import java.net.URL;
 import java.util.Enumeration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** A plugin that is loaded from an OSGi bundle. */
 final class BundleUnit implements PluginUnit {
@@ -83,7 +85,7 @@ final class BundleUnit implements PluginUnit {
     @Override
     public void preload(BooleanSupplier wanted) {
         ClassLoader loader = open();
-        for (String path : ownClassFiles().keySet()) {
+        for (String path : ownAndModuleClasses()) {
             if (!wanted.getAsBoolean()) {
                 return;
             }
@@ -116,6 +118,28 @@ final class BundleUnit implements PluginUnit {
                 .map(it -> it.replace('/', '.'))
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Returns the own classes, and those in nested jars whose packages begin with the same two
+     * names. The latter are modules of the plugin rather than libraries.
+     */
+    private Set<String> ownAndModuleClasses() {
+        Set<String> classes = new HashSet<>(ownClassFiles().keySet());
+        Set<String> roots =
+                classes.stream()
+                        .map(it -> it.split("/", 3))
+                        .filter(it -> it.length == 3)
+                        .map(it -> it[0] + "/" + it[1])
+                        .collect(Collectors.toSet());
+        BundleWiring wiring = bundle.adapt(BundleWiring.class);
+        int options = BundleWiring.LISTRESOURCES_LOCAL | BundleWiring.LISTRESOURCES_RECURSE;
+        for (String root : roots) {
+            for (String path : wiring.listResources(root, "*.class", options)) {
+                classes.add(path.substring(0, path.length() - ".class".length()));
+            }
+        }
+        return classes;
     }
 
     /** Returns the class files outside the nested jars, by binary name with slashes. */

@@ -23,8 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -208,7 +211,7 @@ public final class PluginHost implements AutoCloseable {
             boolean unused = stopped && status.reason() != null;
             PluginSlot current = slot;
             if (!unused && stopped != (wanted(slot) == DesiredState.STOPPED)) {
-                shutDown(slot);
+                shutDown(slot, drainNanos());
                 current = slot(slot.unit());
                 slots.put(status.id(), current);
             }
@@ -639,8 +642,37 @@ public final class PluginHost implements AutoCloseable {
             }
         }
         for (List<PluginSlot> stopping : order.descendingMap().values()) {
-            stopping.forEach(PluginHost::shutDown);
+            stopping.forEach(slot -> shutDown(slot, drainNanos()));
         }
+    }
+
+    /**
+     * Stops the plugins of these kinds concurrently. Those that outlast the timeout continue to
+     * stop in the background, and {@link #close} waits for them.
+     *
+     * @param maxDrainNanos limits the time in which they close their connections gracefully
+     * @return the ids of the plugins that have not stopped yet
+     */
+    public Set<String> stopConcurrently(
+            Set<PluginKind> kinds, long maxDrainNanos, long timeoutNanos)
+            throws InterruptedException {
+        List<PluginSlot> stopping =
+                slots.values().stream()
+                        .filter(slot -> kinds.contains(slot.descriptor().kind()))
+                        .toList();
+        Set<String> running = new ConcurrentSkipListSet<>();
+        var done = new CountDownLatch(stopping.size());
+        for (PluginSlot slot : stopping) {
+            String id = slot.descriptor().id();
+            running.add(id);
+            scheduler.execute(
+                    () -> {
+                        shutDown(slot, Math.min(maxDrainNanos, drainNanos()));
+                        running.remove(id);
+                        done.countDown();
+                    });
+        }
+        return done.await(timeoutNanos, TimeUnit.NANOSECONDS) ? Set.of() : new TreeSet<>(running);
     }
 
     PluginRun run(PluginUnit unit, @Nullable PluginRun previous, Runnable onDefect) {
@@ -723,9 +755,9 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private static void shutDown(PluginSlot slot) {
+    private static void shutDown(PluginSlot slot, long drainNanos) {
         try {
-            slot.shutDown();
+            slot.shutDown(drainNanos);
         } catch (RuntimeException failed) {
             LOG.error(
                     "{} failed to stop; the shutdown continues", slot.descriptor().title(), failed);

@@ -129,13 +129,13 @@ final class PluginSlot {
     }
 
     /** Stops the plugin for a broker shutdown, without checking for dependents. */
-    void shutDown() {
+    void shutDown(long drainNanos) {
         locked(
                 () -> {
                     PluginRun ending = run;
                     run = null;
                     if (ending != null) {
-                        ending.stop(host.drainNanos());
+                        ending.stop(drainNanos);
                     }
                 });
     }

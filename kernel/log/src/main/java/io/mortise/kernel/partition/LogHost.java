@@ -596,6 +596,12 @@ public final class LogHost implements AutoCloseable {
         return logs.get(id);
     }
 
+    /** Returns the partition if it is open, whether it leads or follows, and null otherwise. */
+    public @Nullable Partition findOpen(LogId id) {
+        PartitionLog log = logs.get(id);
+        return log != null && log.state().isOpen() ? log : null;
+    }
+
     /** Applies the topic's changed settings to a partition. */
     public CompletionStage<Void> reconfigure(LogId id) {
         PartitionLog log = logs.get(id);

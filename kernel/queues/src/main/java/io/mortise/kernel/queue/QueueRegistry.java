@@ -96,6 +96,11 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         this.log = new StateLog<>(TopicNames.QUEUES, events, services, new StateCounters(metrics));
     }
 
+    /** Returns the log that a passive node may follow before {@link #start}. */
+    public StateLog<?> stateLog() {
+        return log;
+    }
+
     /** Recovers the stored queues. The stage completes when queues may be declared. */
     public CompletionStage<Void> start() {
         return start(CompletableFuture.completedFuture(List.of()));

@@ -37,6 +37,9 @@ class QueueModelTest {
     private static void run(long seed) {
         try {
             var model = new QueueModel(seed);
+            if (seed % 2 == 1) {
+                model.world.followWithPassiveNode(seed);
+            }
             model.selects = seed >= WITH_SELECTORS;
             boolean transacts = model.selects ? seed % 4 == 0 : seed >= WITH_TRANSACTIONS;
             (transacts ? model.withTransactions() : model).run();

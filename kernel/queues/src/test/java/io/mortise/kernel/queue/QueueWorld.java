@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.MemoryTopics;
+import io.mortise.kernel.delivery.StallingFollower;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.append.PublishingClient;
@@ -68,6 +69,15 @@ final class QueueWorld {
     /** The lag in records at which a reader builds postings. Applies after the next restart. */
     int minIndexedRecords = 2;
 
+    /** The queues of a passive node, which takes over at the next crash. */
+    private @Nullable Standby standby;
+
+    private record Standby(
+            DeliveryServices services,
+            QueueRegistry registry,
+            StallingFollower follower,
+            long seed) {}
+
     private Publisher publisher;
     private DeliveryServices services;
     private Someone client;
@@ -84,9 +94,25 @@ final class QueueWorld {
     }
 
     private QueueRegistry start() {
-        services = services();
+        return start(services(), null);
+    }
+
+    /** Makes each later crash a failover to a node that has followed the state log. */
+    void followWithPassiveNode(long seed) {
+        DeliveryServices own = services();
+        var queues = new QueueRegistry(own, metrics);
+        standby =
+                new Standby(
+                        own,
+                        queues,
+                        new StallingFollower(List.of(queues.stateLog()), own, seed),
+                        seed);
+    }
+
+    private QueueRegistry start(DeliveryServices with, @Nullable QueueRegistry followed) {
+        services = with;
         client = new Someone();
-        QueueRegistry made = new QueueRegistry(services, metrics);
+        QueueRegistry made = followed == null ? new QueueRegistry(services, metrics) : followed;
         boolean[] started = new boolean[1];
         made.start().thenRun(() -> started[0] = true);
         run(200);
@@ -111,9 +137,17 @@ final class QueueWorld {
         scheduler.clear();
         topics.crash();
         postingsFiles.crash();
-        metrics = new TestMetrics();
-        registry = start();
+        Standby next = standby;
+        if (next != null && next.follower().tryStop()) {
+            registry = start(next.services(), next.registry());
+        } else {
+            metrics = new TestMetrics();
+            registry = start();
+        }
         publisher = publisher();
+        if (next != null) {
+            followWithPassiveNode(next.seed() + 1);
+        }
     }
 
     void run(long millis) {

@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The broker nodes that may hold sessions. After a failover, it keeps the registry from treating
- * any session as disconnected until each node has listed those that it holds, or has lost its
+ * The broker nodes that may hold sessions. After a failover, it keeps the registry from treating a
+ * connected session as disconnected until each node has listed those that it holds, or has lost its
  * lease. Thread-safe.
  */
 final class Borrowers {

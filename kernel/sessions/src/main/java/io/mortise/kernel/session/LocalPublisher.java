@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Publishes for a session on the node that has the logs. */
 final class LocalPublisher implements SessionPublisher {
     private final ClientPublisher publisher;
+    private final Borrowers borrowers;
+    private final Executor loop;
     private final Supplier<InboundPublishes> newInbound;
 
     /** Null until the client uses QoS 2. */
@@ -36,6 +39,8 @@ final class LocalPublisher implements SessionPublisher {
             ResumedState resumed,
             SessionBackend.Client client) {
         this.publisher = new ClientPublisher(context, client);
+        this.borrowers = registry.borrowers();
+        this.loop = context.turn.loop();
         // Copied, so that a lent session does not keep the whole resumed state.
         long incarnation = resumed.incarnation();
         long lastSequence = resumed.lastSequence();
@@ -104,6 +109,11 @@ final class LocalPublisher implements SessionPublisher {
 
     @Override
     public void runInOrder(ClientSubscriber subscriber, List<Subscription> asked, Runnable change) {
+        if (!borrowers.knowsAllHolders() && asked.stream().anyMatch(Subscription::exclusive)) {
+            // A session that its broker node has not named yet may hold the claim.
+            sequence().hold();
+            borrowers.whenHoldersAreKnown(() -> loop.execute(sequence()::release));
+        }
         publisher.runInOrder(subscriber, change);
     }
 

@@ -78,6 +78,10 @@ final class PositionTables implements SharedTables {
         this.log = new StateLog<>(TOPIC, new Codec(), services, counters);
     }
 
+    StateLog<?> log() {
+        return log;
+    }
+
     /** Loads the locations of the tables stored by earlier runs. */
     CompletionStage<Void> start() {
         return services.topics().find(TenantId.DEFAULT, TOPIC) == null

@@ -69,6 +69,8 @@ final class RetainedStore implements RetainedSink {
     /** The last {@link RetainedMessage#sequence}. */
     private long sequence;
 
+    private volatile boolean serving;
+
     /** Guards the index and the sequence. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
@@ -90,6 +92,11 @@ final class RetainedStore implements RetainedSink {
 
     StateLog<?> log() {
         return log;
+    }
+
+    /** Called after the recovery. From then on, messages stay visible during a shard's reload. */
+    void serve() {
+        serving = true;
     }
 
     @Override
@@ -379,12 +386,12 @@ final class RetainedStore implements RetainedSink {
         }
     }
 
-    /** Removes the tombstone of a cleared address from the index. */
-    private void forget(String key, RetainedMessage cleared) {
+    /** Removes an entry from the index, unless its address has a newer one. */
+    private void forget(String key, RetainedMessage entry) {
         lock.writeLock().lock();
         try {
             RetainedMessage known = index.get(key);
-            if (known != null && (known.sameAs(cleared) || known.olderThan(cleared))) {
+            if (known != null && (known.sameAs(entry) || known.olderThan(entry))) {
                 index.remove(key);
             }
         } finally {
@@ -400,8 +407,8 @@ final class RetainedStore implements RetainedSink {
             if (event != null) {
                 shown = index(read(key, event), current);
                 shown.readExpiry(event);
-            } else if (current != null && current.cleared()) {
-                forget(key, current); // A message stays visible during a shard reload.
+            } else if (current != null && (current.cleared() || !serving)) {
+                forget(key, current);
             }
             count(current, shown);
             trackExpiry(current, shown);

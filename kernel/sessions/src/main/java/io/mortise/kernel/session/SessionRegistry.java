@@ -109,7 +109,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final Borrowers borrowers = new Borrowers();
     private final PendingSaves saves = new PendingSaves();
     private final TaskGate recovery = new TaskGate();
-    private final Registration recoveryWait;
+    private volatile Registration recoveryWait = () -> {};
     private volatile List<Registration> timers = List.of();
 
     /**
@@ -192,7 +192,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                 new RemovedUsersClaims(log, claims, offline, services.security(), metadata);
         this.failedShards = new FailedShards(log, marks, slots, offline, services, background);
         recovery.close();
-        this.recoveryWait = services.scheduler().schedule(recovery::open, RECOVERY_WAIT_NANOS);
+    }
+
+    /** Returns the logs that a passive node may follow before {@link #start}. */
+    public List<StateLog<?>> stateLogs() {
+        return List.of(retained.log(), log, tables.log(), marks.log());
+    }
+
+    /** Starts the time for which clients wait for the recovery before they are refused. */
+    public void limitRecoveryWait() {
+        recoveryWait = services.scheduler().schedule(recovery::open, RECOVERY_WAIT_NANOS);
     }
 
     /** Replays the stored state. The stage completes when sessions may be opened. */
@@ -221,6 +230,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     private void begin() {
+        retained.serve();
         log.onReload(failedShards::failed, failedShards::readAgain);
         DelayedExactlyOnce.recover(log, services);
         failedShards.advanceIdleMarks();
@@ -261,15 +271,12 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     private void sweep() {
-        if (!borrowers.knowsAllHolders()) {
-            return;
-        }
-        for (String key : deadlines.due(services.clock().wallMillis())) {
-            offline.look(key);
+        if (borrowers.knowsAllHolders()) {
+            deadlines.due(services.clock().wallMillis()).forEach(offline::look);
+            background.execute(removedUsersClaims::check);
         }
         slots.remind();
         throttle.advance();
-        background.execute(removedUsersClaims::check);
     }
 
     private void tidy() {
@@ -295,7 +302,24 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     void open(SessionRequest request, SessionRequester requester) {
-        recovery.pass(() -> borrowers.whenHoldersAreKnown(() -> claimIfWanted(request, requester)));
+        recovery.pass(
+                () -> {
+                    if (borrowers.knowsAllHolders() || mayBeLent(request)) {
+                        borrowers.whenHoldersAreKnown(() -> claimIfWanted(request, requester));
+                    } else {
+                        claimIfWanted(request, requester);
+                    }
+                });
+    }
+
+    /**
+     * Returns true if the log shows the session as connected, so that its will and its messages in
+     * flight depend on the broker nodes' lists. A node that names another one finds it taken over.
+     */
+    private boolean mayBeLent(SessionRequest request) {
+        return log.withPinned(
+                StateLog.key(request.principal().tenant(), request.clientId()),
+                stored -> stored != null && stored.disconnectedAtMillis == StoredSession.CONNECTED);
     }
 
     /**

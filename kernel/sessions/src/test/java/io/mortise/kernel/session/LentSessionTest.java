@@ -10,9 +10,11 @@ import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Subscription;
+import io.mortise.spi.broker.Subscription.RetainHandling;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -370,6 +372,66 @@ class LentSessionTest {
         node.loops.getFirst().hang(false);
         world.run(50);
         assertThat(List.of(hung, running)).noneMatch(Client::connected);
+    }
+
+    /** Fails over while a broker node cannot name a session, and returns that session's client. */
+    private Client failOverWithUnnamedSession(long expirySeconds, Subscription subscription) {
+        topic("t");
+        var lent = new Client(world, 1);
+        lent.open(node.sessions, "lent", node.loops.getFirst(), false, expirySeconds, null);
+        world.run(50);
+        lent.subscribe(subscription);
+        node.loops.getFirst().hang(true);
+        world.crash();
+        assertThat(node.borrower().isListing()).isTrue();
+        return lent;
+    }
+
+    private void nameSessions() {
+        node.loops.getFirst().hang(false);
+        world.run(200);
+        assertThat(node.borrower().isListing()).isFalse();
+    }
+
+    @Test
+    void onlyASessionThatIsStoredAsConnectedWaitsForTheLists() {
+        Client lent = failOverWithUnnamedSession(100_000, World.subscription("t/1", 1));
+        var returning = new Client(world, 1);
+        world.openDirectly(returning, "lent", false, 100_000, null);
+
+        assertThat(world.connectedDirectly("new").connected()).isTrue();
+        assertThat(returning.isAnswered()).isFalse();
+        nameSessions();
+        assertThat(returning.session().present()).isTrue();
+        assertThat(lent.connected()).isFalse();
+    }
+
+    @Test
+    void aSessionThatIsNamedAfterItsClientIdWasTakenIsClosed() {
+        Client lent = failOverWithUnnamedSession(0, World.subscription("t/1", 1));
+
+        Client successor = world.connectedDirectly("lent");
+        nameSessions();
+
+        assertThat(successor.connected()).isTrue();
+        assertThat(lent.connected()).isFalse();
+    }
+
+    @Test
+    void anExclusiveSubscriptionOfANewClientWaitsForTheLists() {
+        Subscription exclusive =
+                new Subscription(
+                        new AddressFilter("t/1"), 1, false, false, RetainHandling.SEND, 0, true);
+        Client lent = failOverWithUnnamedSession(0, exclusive);
+        List<@Nullable Refusal> answer = new ArrayList<>();
+
+        world.connectedDirectly("rival").session().subscribe(List.of(exclusive), answer::addAll);
+        world.run(200);
+        assertThat(answer).isEmpty();
+        nameSessions();
+
+        assertThat(answer).extracting(Refusal::reason).containsExactly(Reason.QUOTA_EXCEEDED);
+        assertThat(lent.connected()).isTrue();
     }
 
     /** The active node has the same rule for its own clients. */

@@ -3,25 +3,33 @@
 
 package io.mortise.kernel.session;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
+import io.mortise.kernel.delivery.StallingFollower;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.state.StateFollower;
+import io.mortise.kernel.state.StateFollower.Progress;
+import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -32,10 +40,13 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.VolatileFileLayer;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 
@@ -49,6 +60,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.DoubleSupplier;
@@ -83,6 +95,8 @@ final class World {
 
     private final boolean holdsMessages;
     private long lastProducerId;
+    private @Nullable Standby standby;
+    private @Nullable KeyValueSpace activeIndex;
     DeliveryServices services;
     SessionRegistry registry;
 
@@ -115,7 +129,8 @@ final class World {
         for (int i = 0; i < 3; i++) {
             loops.add(new Loop());
         }
-        start(() -> {});
+        activeIndex = storage.index();
+        start(newNode(activeIndex), () -> {});
     }
 
     private final class Loop implements Executor {
@@ -151,21 +166,112 @@ final class World {
                         _ -> (active ? storageIsFull : storageIsFullOnBrokerNode) ? full : null);
     }
 
-    private void start(Runnable beforeRecovery) {
-        services = newServices(storage.topics(), scheduler, postingsFiles).with(new Memory());
+    /** The components of one node. */
+    private record Node(DeliveryServices services, QueueRegistry queues, SessionRegistry sessions) {
+        List<StateLog<?>> stateLogs() {
+            List<StateLog<?>> logs = new ArrayList<>(sessions.stateLogs());
+            logs.add(queues.stateLog());
+            return logs;
+        }
+    }
+
+    private record Standby(Node node, StallingFollower follower, @Nullable KeyValueSpace index) {}
+
+    /** Makes each later crash a failover to a node that has followed the state logs. */
+    World withPassiveNode() {
+        follow(storage.index() == null ? null : new ForgetfulSpace());
+        return this;
+    }
+
+    private void follow(@Nullable KeyValueSpace index) {
+        Node passive = newNode(index);
+        var follower =
+                new StallingFollower(passive.stateLogs(), passive.services(), random.nextLong());
+        standby = new Standby(passive, follower, index);
+    }
+
+    private Node newNode(@Nullable KeyValueSpace index) {
+        DeliveryServices own =
+                newServices(storage.topics(), scheduler, postingsFiles).with(new Memory());
         if (holdsMessages) {
-            services =
-                    services.with(
+            own =
+                    own.with(
                             new BrokerHeldMessages(
-                                    services,
+                                    own,
                                     () -> CompletableFuture.completedFuture(++lastProducerId),
                                     new HeldLimits(1_000, 1_000, 64 << 20),
                                     metrics));
         }
-        QueueRegistry queues = new QueueRegistry(services, metrics);
-        SessionRegistry made =
-                new SessionRegistry(
-                        services, queues, random, metrics, storage.index(), SessionMetadata.EMPTY);
+        var queues = new QueueRegistry(own, metrics);
+        return new Node(
+                own,
+                queues,
+                new SessionRegistry(own, queues, random, metrics, index, SessionMetadata.EMPTY));
+    }
+
+    /** Starts the passive node if it can take over, and lets the other node follow it. */
+    private void failOver(Standby next, Runnable beforeRecovery) {
+        KeyValueSpace formerIndex = activeIndex;
+        activeIndex = next.index();
+        if (next.follower().tryStop()) {
+            assertEqualsFreshReplay(next.node());
+            start(next.node(), beforeRecovery);
+        } else {
+            start(newNode(activeIndex), beforeRecovery);
+        }
+        follow(formerIndex);
+    }
+
+    private void assertEqualsFreshReplay(Node followed) {
+        Node fresh = newNode(null);
+        for (Node each : List.of(followed, fresh)) {
+            var follower = new StateFollower(each.stateLogs(), each.services(), Topic::partition);
+            follower.start();
+            for (int i = 0; i < 100 && follower.progress() != Progress.CURRENT; i++) {
+                run(10);
+            }
+            assertThat(follower.progress()).isEqualTo(Progress.CURRENT);
+            assertThat(follower.stop()).isDone();
+        }
+        assertThat(contents(followed.sessions())).isEqualTo(contents(fresh.sessions()));
+    }
+
+    /** Returns the encoded sessions and the positions of the retained messages, by key. */
+    private static Map<String, String> contents(SessionRegistry of) {
+        Map<String, String> contents = new TreeMap<>();
+        var codec = new SessionEvents(new GroupMembers());
+        Set<String> keys = new HashSet<>();
+        of.log().eachKey(keys::add);
+        for (String key : keys) {
+            ByteBuf encoded = Unpooled.buffer();
+            if (of.log().with(key, it -> it != null && codec.encode(key, it, encoded))) {
+                // The order of the positions depends on the history of their hash table.
+                StoredSession copy = codec.decode(key, encoded);
+                copy.positions.forEach(
+                        (partition, at) ->
+                                contents.put(key + partition, at.offset + " " + at.finished()));
+                copy.positions.clear();
+                codec.encode(key, copy, encoded.clear());
+                contents.put("session " + key, ByteBufUtil.hexDump(encoded));
+            }
+        }
+        var retained = (RetainedStore) of.copies();
+        for (RetainedMessage each :
+                retained.administered(TenantId.DEFAULT, new AddressFilter("#"), null).messages()) {
+            contents.put("retained " + each.key, each.offset() + " at " + each.storedAt);
+        }
+        contents.put("count", retained.count() + " " + of.log().tally(0) + " " + of.log().tally(1));
+        return contents;
+    }
+
+    private void start(Node active, Runnable beforeRecovery) {
+        services = active.services();
+        QueueRegistry queues = active.queues();
+        SessionRegistry made = active.sessions();
+        made.limitRecoveryWait();
+        if (services.held() instanceof BrokerHeldMessages held) {
+            held.resume();
+        }
         registry = made;
         if (node != null) {
             node.register();
@@ -201,7 +307,11 @@ final class World {
         for (int i = 0; i < loops.size(); i++) {
             loops.set(i, new Loop());
         }
-        start(beforeRecovery);
+        if (standby == null) {
+            start(newNode(storage.index()), beforeRecovery);
+        } else {
+            failOver(standby, beforeRecovery);
+        }
     }
 
     void close() {

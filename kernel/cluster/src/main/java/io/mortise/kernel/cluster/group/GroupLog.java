@@ -114,8 +114,10 @@ public interface GroupLog extends AutoCloseable {
     /**
      * Hands the leadership to the most up-to-date member, and blocks until that has an outcome.
      * Does nothing unless this member is the leader.
+     *
+     * @param preferred the node ids that are asked before all others
      */
-    void transferLeadership();
+    void transferLeadership(Set<Integer> preferred);
 
     /** Returns this member's view of the group. Thread-safe; does not block. */
     GroupStatus status();

@@ -48,7 +48,8 @@ public record NodeReport(
         int maxFeatureLevel,
         Set<String> plugins,
         ReplicaHealth health,
-        NodeInventory inventory) {
+        NodeInventory inventory,
+        Standby standby) {
     public NodeReport {
         engines = Set.copyOf(engines);
         endpoints = List.copyOf(endpoints);
@@ -58,5 +59,7 @@ public record NodeReport(
         plugins = Set.copyOf(Objects.requireNonNullElse(plugins, Set.of()));
         health = Objects.requireNonNullElse(health, ReplicaHealth.GOOD);
         inventory = Objects.requireNonNullElse(inventory, NodeInventory.UNKNOWN);
+        // Releases up to 0.8.0 omit this, and no one should wait for them.
+        standby = Objects.requireNonNullElse(standby, Standby.WARM);
     }
 }

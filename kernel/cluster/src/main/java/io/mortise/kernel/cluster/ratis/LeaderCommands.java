@@ -95,7 +95,7 @@ final class LeaderCommands {
      * Offers the leadership to one follower after the other, and blocks until another node leads or
      * that has failed.
      */
-    void transferLeadership(Map<Integer, Long> commitIndexes) {
+    void transferLeadership(Set<Integer> preferred, Map<Integer, Long> commitIndexes) {
         List<MemberId> staying = members.otherVoters();
         // Among equally current followers, the one that answered last is the most likely to run.
         List<MemberId> successors =
@@ -107,6 +107,7 @@ final class LeaderCommands {
                         .sorted(
                                 Comparator.comparingLong(
                                         it -> -commitIndexes.getOrDefault(it.nodeId(), -1L)))
+                        .sorted(Comparator.comparing(it -> !preferred.contains(it.nodeId())))
                         .limit(MAX_OFFERS)
                         .toList();
         if (successors.isEmpty()) {

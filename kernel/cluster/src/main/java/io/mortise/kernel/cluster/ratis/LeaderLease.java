@@ -90,6 +90,20 @@ final class LeaderLease {
                         && nowNanos - grantedNanos < timeoutNanos);
     }
 
+    /**
+     * The state of the last lease that this member has granted.
+     *
+     * @param overdueNanos the time since its expiry, which is negative while it runs
+     */
+    record Grant(RaftPeerId leader, long overdueNanos) {}
+
+    /** Returns null if this member has granted no lease. */
+    synchronized @Nullable Grant lastGrant() {
+        return grantee == null
+                ? null
+                : new Grant(grantee, clock.nanoTime() - grantedNanos - timeoutNanos);
+    }
+
     /** Returns a view of the leader through which one follower's replies extend the lease. */
     LeaderState observe(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
         return new Observer(division, leader, follower.getId());

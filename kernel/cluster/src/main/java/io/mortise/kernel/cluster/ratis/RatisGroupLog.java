@@ -177,22 +177,17 @@ public final class RatisGroupLog implements GroupLog {
                         grace,
                         failure -> machine.notifyLogFailed(rootCause(failure), null));
         var sockets = new ServerSockets();
+        var guards =
+                new GuardedTransport.Guards(
+                        members, gate, votes, lease, sync, index -> unreadableBelow = index);
         RaftServer server = null;
+        ElectionTimer timer;
         try {
-            server =
-                    newServer(
-                            sockets,
-                            machine,
-                            new GuardedTransport.Guards(
-                                    members,
-                                    gate,
-                                    votes,
-                                    lease,
-                                    sync,
-                                    index -> unreadableBelow = index),
-                            initial,
-                            formatted);
+            server = newServer(sockets, machine, guards, initial, formatted);
             RaftServer.Division division = server.getDivision(groupId);
+            timer =
+                    new ElectionTimer(
+                            division, guards, grace, electionTimeoutMillis, clock, scheduler);
             running =
                     new Running(
                             server,
@@ -222,8 +217,10 @@ public final class RatisGroupLog implements GroupLog {
                                     + PlainFailure.text(rootCause(e)),
                             e);
         }
+        timer.start();
         tasks =
                 List.of(
+                        timer::close,
                         repeat(this::watch, WATCH_NANOS),
                         repeat(_ -> grace.tick(), PauseGrace.TICK_NANOS),
                         repeat(this::updateVoteRestriction, WATCH_NANOS),
@@ -461,10 +458,10 @@ public final class RatisGroupLog implements GroupLog {
     }
 
     @Override
-    public void transferLeadership() {
+    public void transferLeadership(Set<Integer> preferred) {
         Running now = running;
         if (now != null && now.division().getInfo().isLeader()) {
-            now.commands().transferLeadership(status().commitIndexes());
+            now.commands().transferLeadership(preferred, status().commitIndexes());
         }
     }
 

@@ -188,6 +188,21 @@ final class RequestGate {
     }
 
     /**
+     * Starts an election without a pre-vote, unless this member has heard from a leader again: its
+     * vote for itself must not break the lease that it has granted.
+     */
+    boolean standUnlessLeased(RaftServer server, StartLeaderElectionRequestProto request)
+            throws IOException {
+        lock.lock();
+        try {
+            return !lease.excludes(server.getId())
+                    && server.startLeaderElection(request).getServerReply().getSuccess();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
      * Marks this member's request for a vote by a timeout, which Ratis neither sets nor reads
      * there.
      */

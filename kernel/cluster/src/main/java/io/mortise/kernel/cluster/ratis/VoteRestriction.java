@@ -6,7 +6,6 @@ package io.mortise.kernel.cluster.ratis;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.spi.runtime.FileLayer;
 
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -14,7 +13,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,13 +135,7 @@ final class VoteRestriction {
         var request =
                 RequestVoteRequestProto.newBuilder()
                         .setPreVote(true)
-                        .setServerRequest(
-                                RaftRpcRequestProto.newBuilder()
-                                        .setRequestorId(division.getId().toByteString())
-                                        .setReplyId(peer.toByteString())
-                                        .setRaftGroupId(
-                                                ProtoUtils.toRaftGroupIdProtoBuilder(
-                                                        division.getMemberId().getGroupId())))
+                        .setServerRequest(ElectionTimer.header(division, division.getId(), peer))
                         .build();
         try {
             return TermIndex.valueOf(peers.requestVote(request).getLastEntry());

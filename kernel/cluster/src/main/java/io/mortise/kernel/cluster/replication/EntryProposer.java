@@ -6,7 +6,6 @@ package io.mortise.kernel.cluster.replication;
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
-import io.mortise.kernel.runtime.BatchingDelay;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.runtime.Clock;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -43,13 +41,6 @@ public final class EntryProposer implements Runnable {
     /** The longest time for which the entry after a small one waits for its commit. */
     private static final long MAX_WAIT_NANOS = 8_000_000;
 
-    /** The interval between the entries of a stream, as a multiple of the time of a commit. */
-    private static final int COMMITS_PER_INTERVAL = 3;
-
-    private static final long MAX_INTERVAL_NANOS = 12_000_000;
-
-    private static final int MIN_STREAM_MESSAGES_PER_SECOND = 500;
-
     /** An operation other than batches, and the stage that completes when it is applied. */
     private record Command(ByteBuffer operation, CompletableFuture<Void> applied) {}
 
@@ -62,7 +53,6 @@ public final class EntryProposer implements Runnable {
     private final Replicas replicas;
     private final ReplicationOptions options;
     private final Clock clock;
-    private final BatchingDelay delay;
     private final long term;
     private final LongSupplier orderStamp;
     private final Consumer<String> onFailure;
@@ -88,7 +78,6 @@ public final class EntryProposer implements Runnable {
     private final Queue<ByteBuffer> pieces = new ArrayDeque<>();
     private final List<FetchedBatches> borrowed = new ArrayList<>();
     private int bodyBytes;
-    private int bodyMessages;
     private volatile int unsentBytes;
 
     EntryProposer(
@@ -103,9 +92,6 @@ public final class EntryProposer implements Runnable {
         this.replicas = replicas;
         this.options = options;
         this.clock = clock;
-        // With fast commits, the entries of a stream have one message each.
-        this.delay =
-                new BatchingDelay(clock, MAX_INTERVAL_NANOS, 1, MIN_STREAM_MESSAGES_PER_SECOND, 1);
         this.term = term;
         this.orderStamp = orderStamp;
         this.onFailure = onFailure;
@@ -201,28 +187,19 @@ public final class EntryProposer implements Runnable {
         releaseBody();
     }
 
-    /** Lets messages accumulate until the last entry is applied, or longer if they stream in. */
+    /** Lets messages accumulate until the last entry is applied, unless it is large. */
     private void awaitNextEntry() {
-        boolean streaming = options.delaysStreams() && delay.shouldPause(bodyMessages);
         if (bodyBytes >= options.entryBytes() / 4) {
             return;
         }
-        long startNanos = clock.nanoTime();
+        long deadlineNanos = clock.nanoTime() + MAX_WAIT_NANOS;
         awaitingCommit = Thread.currentThread();
-        parkWhile(() -> appliedEntries < proposedEntries, startNanos + MAX_WAIT_NANOS);
-        awaitingCommit = null;
-        if (streaming && hasUnsent()) {
-            long intervalNanos = COMMITS_PER_INTERVAL * (clock.nanoTime() - startNanos);
-            parkWhile(() -> true, startNanos + Math.min(intervalNanos, MAX_INTERVAL_NANOS));
-        }
-    }
-
-    private void parkWhile(BooleanSupplier condition, long deadlineNanos) {
-        while (condition.getAsBoolean()
+        while (appliedEntries < proposedEntries
                 && stopped == null
                 && deadlineNanos - clock.nanoTime() > 0) {
             LockSupport.parkNanos(this, deadlineNanos - clock.nanoTime());
         }
+        awaitingCommit = null;
     }
 
     /** Returns true if {@link #runOnce} has work to do. */
@@ -261,7 +238,6 @@ public final class EntryProposer implements Runnable {
         int target = options.entryBytes();
         List<CompletableFuture<Void>> included = new ArrayList<>(0);
         bodyBytes = 0;
-        bodyMessages = 0;
         for (Command next; bodyBytes < target && (next = commands.poll()) != null; ) {
             included.add(next.applied());
             add(next.operation());
@@ -281,7 +257,6 @@ public final class EntryProposer implements Runnable {
             return;
         }
         borrowed.add(batches);
-        bodyMessages += (int) (batches.nextOffset() - batches.baseOffset());
         add(Operations.batchesPrefix(Replicas.Key.of(replica.id()), batches.sizeInBytes()));
         for (FetchedBatches.Part part : batches.parts()) {
             add(((FetchedBatches.Memory) part).bytes().nioBuffer());

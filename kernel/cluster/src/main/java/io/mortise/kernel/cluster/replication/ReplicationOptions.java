@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  * @param lastPassBytes the size of a copy after which the group's log is expected to have the
  *     entries that were committed meanwhile
  * @param sourceTimeoutNanos the time without progress after which a copy gives its source up
- * @param delaysStreams true to let a stream of small messages accumulate between entries
  */
 public record ReplicationOptions(
         int entryBytes,
@@ -33,8 +32,7 @@ public record ReplicationOptions(
         long applyTimeoutNanos,
         long copyBytesPerSecond,
         long lastPassBytes,
-        long sourceTimeoutNanos,
-        boolean delaysStreams) {
+        long sourceTimeoutNanos) {
     public ReplicationOptions {
         if (EntryHeader.BYTES + 2L * entryBytes > GroupLog.MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("entries of " + entryBytes + " bytes are too large");
@@ -43,10 +41,7 @@ public record ReplicationOptions(
 
     /** Returns the options of a real cluster. */
     public static ReplicationOptions of(
-            int electionTimeoutMillis,
-            long maxRaftLogBytes,
-            long copyBytesPerSecond,
-            boolean delaysStreams) {
+            int electionTimeoutMillis, long maxRaftLogBytes, long copyBytesPerSecond) {
         return new ReplicationOptions(
                 1 << 20,
                 4,
@@ -56,7 +51,6 @@ public record ReplicationOptions(
                 TimeUnit.SECONDS.toNanos(30),
                 copyBytesPerSecond,
                 maxRaftLogBytes / 4,
-                TimeUnit.SECONDS.toNanos(15),
-                delaysStreams);
+                TimeUnit.SECONDS.toNanos(15));
     }
 }

@@ -131,6 +131,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile Role role = Role.OPENING;
     private volatile @Nullable GroupLog group;
     private volatile @Nullable EntryProposer proposer;
+    private volatile Set<Integer> preferredSuccessors = Set.of();
     private volatile List<Registration> tasks = List.of();
     private volatile LongSupplier orderStamp = () -> 0;
     private volatile @Nullable String fullDisk;
@@ -754,13 +755,18 @@ public final class Replicator implements Replication, AutoCloseable {
         }
     }
 
+    /** Sets the nodes to which the leadership is offered first. */
+    public void preferSuccessors(Set<Integer> nodeIds) {
+        preferredSuccessors = nodeIds;
+    }
+
     /**
      * Hands the leadership to another node, if the group still has this one as leader. May block.
      */
     public void handOver() {
         GroupLog log = group;
         if (log != null) {
-            log.transferLeadership();
+            log.transferLeadership(preferredSuccessors);
         }
     }
 

@@ -9,6 +9,7 @@ import io.mortise.spi.runtime.Scheduler;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 
 /**
  * Keeps a copying node in the group until its source has a checkpoint that is new enough. The
@@ -50,7 +51,7 @@ final class StandbyVoter implements GroupLog.Listener, AutoCloseable {
 
     @Override
     public void elected(long term) {
-        scheduler.execute(log::transferLeadership);
+        scheduler.execute(() -> log.transferLeadership(Set.of()));
     }
 
     @Override

@@ -240,7 +240,7 @@ public abstract class GroupLogSuite {
         runUntil(
                 "the leadership ends",
                 () -> {
-                    first.log.transferLeadership();
+                    first.log.transferLeadership(Set.of());
                     return first.ended;
                 });
         first.node.stop();

@@ -432,7 +432,7 @@ public final class SimulatedGroup {
         }
 
         @Override
-        public void transferLeadership() {
+        public void transferLeadership(Set<Integer> preferred) {
             if (equals(leader)) {
                 resigned = member;
                 depose();

@@ -62,7 +62,8 @@ final class TestCluster implements AutoCloseable {
                 1,
                 Set.of(),
                 ReplicaHealth.GOOD,
-                NodeInventory.UNKNOWN);
+                NodeInventory.UNKNOWN,
+                Standby.WARM);
     }
 
     Members open(int nodeId, Path directory) throws IOException {

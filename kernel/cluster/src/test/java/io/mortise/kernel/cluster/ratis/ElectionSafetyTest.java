@@ -128,6 +128,17 @@ final class ElectionSafetyTest {
     }
 
     @Test
+    void aFollowerThatIsCutOffRaisesNoTerm() throws InterruptedException {
+        TestMember follower = nodes.get((nodes.indexOf(leader()) + 1) % nodes.size());
+
+        nodes.stream().filter(it -> !it.equals(follower)).forEach(TestMember::stop);
+        long term = follower.log().status().term();
+        TimeUnit.MILLISECONDS.sleep(5 * ELECTION_TIMEOUT_MILLIS);
+
+        assertThat(follower.log().status().term()).isEqualTo(term);
+    }
+
+    @Test
     void aLeaseNeedsAMajority() {
         Await.until("a leader has a lease", () -> leader().log().hasLease());
         TestMember leader = leader();

@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 final class CheckpointerTest {
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final FakeClock clock = new FakeClock();
-    private final ReplicationOptions options = ReplicationOptions.of(1_000, 1 << 30, 1 << 20, true);
+    private final ReplicationOptions options = ReplicationOptions.of(1_000, 1 << 30, 1 << 20);
 
     @Test
     void checkpointThatWasReadSurvivesAPowerLoss() throws IOException {

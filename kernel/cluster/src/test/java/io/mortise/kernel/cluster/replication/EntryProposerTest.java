@@ -28,8 +28,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs the proposing thread on a clock that stands still unless a test advances it. */
 @Timeout(60)
 final class EntryProposerTest {
-    private static final ReplicationOptions OPTIONS =
-            ReplicationOptions.of(1_000, 1 << 30, 1, true);
+    private static final ReplicationOptions OPTIONS = ReplicationOptions.of(1_000, 1 << 30, 1);
 
     private final FakeClock clock = new FakeClock();
     private final BlockingQueue<Integer> bodySizes = new LinkedBlockingQueue<>();

@@ -23,6 +23,7 @@ import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.security.CopyFreeTopics;
+import io.mortise.spi.Registration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ import java.util.Set;
 /** Runs the connectors of the active node. */
 public final class ConnectorService implements NodeService {
     private @Nullable ConnectorRuntime runtime;
+    private Registration expectation = () -> {};
 
     @Override
     public int order() {
@@ -105,7 +107,13 @@ public final class ConnectorService implements NodeService {
 
     @Override
     public void started(ActiveNode node) {
-        node.core().closings().push(requireNonNull(runtime).expectPlugins());
+        expectation = requireNonNull(runtime).expectPlugins();
+        node.core().closings().push(expectation);
+    }
+
+    @Override
+    public void stopping() {
+        expectation.close();
     }
 
     private static String unassigned(ConnectorDefinition connector) {

@@ -76,10 +76,10 @@ public final class QueueEvents implements StateCodec<QueueRecord> {
     private static final int NUMBER_INDEX = 1;
     private static final int SLOTS_INDEX = NUMBER_INDEX + Long.BYTES;
 
-    private final SharedValues<PartitionKey> partitions = new SharedValues<>();
-    private final SharedValues<TenantId> tenants = new SharedValues<>();
-    private final SharedValues<QueueOptions> options = new SharedValues<>();
-    private final SharedValues<Map<String, String>> attributes = new SharedValues<>();
+    private final SharedValues<PartitionKey> partitions = new SharedValues<>(1 << 18);
+    private final SharedValues<TenantId> tenants = new SharedValues<>(4_096);
+    private final SharedValues<QueueOptions> options = new SharedValues<>(4_096);
+    private final SharedValues<Map<String, String>> attributes = new SharedValues<>(4_096);
 
     private volatile @Nullable Consumer<String> active;
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** A protocol with the listeners that it opened. */
 record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration running)
         implements ActivePlugin, Predecessor {
+    /** After the drain, connections may linger for this fraction of its timeout. */
+    private static final int LINGER_DIVISOR = 4;
+
     /**
      * Opens the listener scope of a protocol's run, on the event loops of its predecessor if it has
      * one.
@@ -78,7 +81,11 @@ record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration
         try {
             protocol.drain(drainNanos);
         } finally {
-            listeners.closeConnections();
+            if (drainNanos > 0) {
+                listeners.closeConnections(drainNanos / LINGER_DIVISOR);
+            } else {
+                listeners.closeConnections();
+            }
             try {
                 protocol.close();
             } finally {

@@ -13,6 +13,7 @@ import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -159,6 +160,22 @@ public final class PluginListeners implements Registration {
     /** Closes all remaining connections without the plugin's cooperation. */
     public void closeConnections() {
         channels.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Like {@link #closeConnections()}, but waits only for a limited time for peers to read their
+     * last responses and to close their ends.
+     */
+    public void closeConnections(long lingerNanos) {
+        if (!channels.close().awaitUninterruptibly(lingerNanos, TimeUnit.NANOSECONDS)) {
+            for (Channel channel : channels) {
+                ChannelHandlerContext first = channel.pipeline().firstContext();
+                if (first != null) {
+                    var _ = first.close(); // bypasses the handlers that delay a close
+                }
+            }
+            closeConnections();
+        }
     }
 
     /**

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -50,6 +51,9 @@ import java.util.stream.Stream;
 class FaultyPartsTest {
     private static final int NODES = 4 + 2 * ClusterProcesses.GROUP_SIZE;
     private static final String LOG_READS = "GET /bucket/logs/";
+
+    /** The time after which no node has a pack in its cache, so that an upload reads the disks. */
+    private static final int PACK_CACHE_SECONDS = 35;
 
     private enum Round {
         STORE_HANGS,
@@ -248,7 +252,8 @@ class FaultyPartsTest {
 
     /** Damages the ledgers of the only running follower, after it has verified them. */
     private Repair damageDisk(UnaryOperator<String> damage) throws Exception {
-        topic("damaged-" + topics.size(), "journal").write(20);
+        RoundTrips topic = topic("damaged-" + topics.size(), "journal");
+        topic.write(20);
         int leader = cluster.awaitGroups(2).getLast().path("leader").asInt();
         List<Integer> followers = faultyGroup.stream().filter(id -> id != leader).toList();
         int damaged = followers.getFirst();
@@ -256,7 +261,7 @@ class FaultyPartsTest {
         cluster.restart(damaged);
         cluster.awaitVoters(damaged);
         cluster.kill(followers.getLast());
-        active().call("POST", "/remote/preview-loss");
+        topic.requireStored();
         int changed = 0;
         for (Path file :
                 TieredBrokers.objectsWith(
@@ -267,6 +272,7 @@ class FaultyPartsTest {
         }
         assertThat(changed).isPositive();
         cluster.restart(followers.getLast());
+        TimeUnit.SECONDS.sleep(PACK_CACHE_SECONDS);
         return () -> {};
     }
 

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli.training;
 
-import static io.mortise.cli.training.Connection.expect;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
@@ -21,6 +19,10 @@ import java.util.List;
  */
 final class HttpTraffic {
     private static final int MESSAGES = 10;
+
+    /** The timeout is long because a background training run has the lowest CPU priority. */
+    private static final int TIMEOUT_MILLIS = 120_000;
+
     private static final List<String> PAGES =
             List.of("/health/ready", "/metrics", "/api/v1/cluster", "/api/v1/topics");
 
@@ -46,7 +48,9 @@ final class HttpTraffic {
         }
         byte[] page = answer(request("/api/v1/messages?topic=http&limit=" + MESSAGES));
         int read = new ObjectMapper().readTree(page).path("messages").size();
-        expect("the number of messages", MESSAGES, read);
+        if (read != MESSAGES) {
+            throw new IOException("read " + read + " messages, expected " + MESSAGES);
+        }
         return read;
     }
 
@@ -63,7 +67,7 @@ final class HttpTraffic {
     private HttpURLConnection request(String path) throws IOException {
         URI uri = URI.create("http://127.0.0.1:" + port + path);
         var request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-        request.setReadTimeout(Connection.TIMEOUT_MILLIS);
+        request.setReadTimeout(TIMEOUT_MILLIS);
         request.setRequestProperty("Authorization", "Bearer " + token);
         return request;
     }

@@ -55,13 +55,27 @@ final class TrainedBroker implements AutoCloseable {
         throw new IOException("the broker did not start");
     }
 
+    /** Lets a protocol's own client exchange messages, and returns the line that reports it. */
+    String exchange(String protocol, int messages) throws IOException {
+        process.outputWriter().append(protocol + " " + messages + "\n").flush();
+        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
+            if (line.startsWith(protocol + ": ")) {
+                return line;
+            }
+            System.err.println(line); // a warning from the JVM
+        }
+        throw new IOException("the broker ended during the traffic of '" + protocol + "'");
+    }
+
     /** Stops the broker and waits until its JVM has written the cache. */
     void finish() throws IOException, InterruptedException {
         process.getOutputStream().close();
         // Forward the output, which says why the JVM wrote no cache if it failed, but omit the
         // hundreds of lines about skipped classes.
         answers.lines().filter(line -> !line.contains("Skipping ")).forEach(System.err::println);
-        Connection.expect("the broker's exit code", 0, process.waitFor());
+        if (process.waitFor() != 0) {
+            throw new IOException("the broker's exit code is " + process.exitValue());
+        }
     }
 
     @Override

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli.training;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The training run of {@code bin/mortise}, with the arguments {@code FOLDER MESSAGES COMMAND...}.
@@ -17,6 +19,10 @@ import java.util.Map;
  */
 public final class Training {
     private static final int MESSAGES_BEFORE = 100;
+    private static final List<String> PROTOCOLS = List.of("mqtt", "kafka", "amqp");
+
+    /** RocketMQ's client waits for each message to be durable, so it sends fewer. */
+    private static final int ROCKETMQ_MESSAGES = 300;
 
     /** The default settings, written out so that YAML parsing is trained too. */
     private static final String CONFIGURATION =
@@ -56,45 +62,32 @@ public final class Training {
         try (var earlier = new TrainedBroker(plain, folder)) {
             // Only Kafka, because the other protocols should create their topics and queues during
             // the recorded run.
-            speak(
-                    "kafka",
-                    earlier.awaitPorts(),
-                    port -> KafkaTraffic.exchange(port, MESSAGES_BEFORE));
+            earlier.awaitPorts();
+            earlier.exchange("kafka", MESSAGES_BEFORE);
             earlier.finish();
         }
         try (var broker = new TrainedBroker(command, folder)) {
-            exchange(broker.awaitPorts(), folder, messages).forEach(System.out::println);
+            Integer adminPort = broker.awaitPorts().get("admin");
+            List<String> results = new ArrayList<>();
+            for (String protocol : PROTOCOLS) {
+                results.add(broker.exchange(protocol, messages));
+            }
+            results.add(exchangeByHttp(adminPort, folder));
+            results.add(broker.exchange("rocketmq", Math.min(messages, ROCKETMQ_MESSAGES)));
+            results.forEach(System.out::println);
             broker.finish();
         }
     }
 
-    private static List<String> exchange(Map<String, Integer> ports, Path folder, int messages)
-            throws IOException {
-        Path token = TrainedBroker.data(folder).resolve("admin.token");
-        return List.of(
-                speak("mqtt", ports, port -> MqttTraffic.exchange(port, messages)),
-                speak("kafka", ports, port -> KafkaTraffic.exchange(port, messages)),
-                speak("amqp", ports, port -> AmqpTraffic.exchange(port, messages)),
-                speak(
-                        "admin",
-                        ports,
-                        port -> HttpTraffic.exchange(port, Files.readString(token).strip())));
-    }
-
-    private interface Traffic {
-        int exchange(int port) throws IOException;
-    }
-
-    private static String speak(String listener, Map<String, Integer> ports, Traffic traffic)
-            throws IOException {
-        Integer port = ports.get(listener);
+    private static String exchangeByHttp(@Nullable Integer port, Path folder) throws IOException {
         if (port == null) {
-            return listener + ": no such listener";
+            return "admin: no such listener";
         }
+        String token = Files.readString(TrainedBroker.data(folder).resolve("admin.token")).strip();
         try {
-            return listener + ": " + traffic.exchange(port) + " messages sent and received";
+            return "admin: " + HttpTraffic.exchange(port, token) + " messages sent and received";
         } catch (IOException failed) {
-            throw new IOException("listener '" + listener + "': " + failed, failed);
+            throw new IOException("listener 'admin': " + failed, failed);
         }
     }
 }

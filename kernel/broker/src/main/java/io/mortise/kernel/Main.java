@@ -327,6 +327,10 @@ public final class Main {
         SoftHeapLimit.start();
         CarrierWatchdog.start();
         builder.usualPorts().heap(JvmMemory.HEAP);
+        if (conf(directories).config().cluster() != null && wantsWarmUp()) {
+            WarmUpLogFilter.install();
+            builder.warmUp();
+        }
         UsersFile users = conf(directories).users();
         if (users != null) {
             builder.users(users);
@@ -338,6 +342,18 @@ public final class Main {
         }
         untilEnded(broker);
         return 0;
+    }
+
+    private static boolean wantsWarmUp() {
+        String value = System.getenv().getOrDefault("MORTISE_WARM_UP", "");
+        return switch (value) {
+            case "", "on" -> true;
+            case "off" -> false;
+            default ->
+                    throw new RefusedException(
+                            Reason.INVALID_CONFIG,
+                            "MORTISE_WARM_UP is '" + value + "', but must be on or off");
+        };
     }
 
     /**

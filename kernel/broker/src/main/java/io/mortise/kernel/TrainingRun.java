@@ -2,17 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.broker.Broker.Endpoint;
 
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStreamReader;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Runs the broker for an AOT cache training run, whose clients are in another process. Prints
- * {@code listener NAME PORT} for each listener, and then {@code ready}. Stops when the standard
- * input ends, so it never outlives that process.
+ * Runs the broker for an AOT cache training run, which another process controls. Prints {@code
+ * listener NAME PORT} for each listener, and then {@code ready}. For each input line {@code
+ * PROTOCOL MESSAGES}, that protocol's client exchanges messages, and a line reports the result.
+ * Stops when the standard input ends, so it never outlives that process.
  */
 final class TrainingRun {
     private TrainingRun() {}
@@ -31,7 +36,23 @@ final class TrainingRun {
                 System.out.println("listener " + endpoint.listener() + " " + endpoint.port());
             }
             System.out.println("ready");
-            System.in.transferTo(OutputStream.nullOutputStream());
+            var commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+            for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+                String[] words = line.split(" ", 2);
+                System.out.println(exchange(broker, words[0], Integer.parseInt(words[1])));
+            }
+        }
+    }
+
+    private static String exchange(EmbeddedBroker broker, String protocol, int messages)
+            throws IOException {
+        try {
+            OptionalInt received = broker.exchangeMessages("protocol-" + protocol, messages);
+            return received.isPresent()
+                    ? protocol + ": " + received.getAsInt() + " messages sent and received"
+                    : protocol + ": no such listener";
+        } catch (IOException failed) {
+            throw new IOException("listener '" + protocol + "': " + failed, failed);
         }
     }
 }

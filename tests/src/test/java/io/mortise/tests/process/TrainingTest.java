@@ -48,7 +48,8 @@ final class TrainingTest {
                         "mqtt: 300 messages sent and received",
                         "kafka: 300 messages sent and received",
                         "amqp: 300 messages sent and received",
-                        "admin: 10 messages sent and received");
+                        "admin: 10 messages sent and received",
+                        "rocketmq: 300 messages sent and received");
         assertThat(folder.resolve("disk")).as("of the user's broker").doesNotExist();
 
         Path home = Files.move(staged, folder.resolve("installed"));

@@ -176,6 +176,16 @@ public final class DiskFileLayer implements FileLayer {
         Files.deleteIfExists(resolve(path));
     }
 
+    /** Deletes a file or a directory with its contents, if it exists. Follows no symbolic link. */
+    public void deleteTree(String path) throws IOException {
+        if (Files.isDirectory(resolve(path), LinkOption.NOFOLLOW_LINKS)) {
+            for (String child : list(path)) {
+                deleteTree(path + "/" + child);
+            }
+        }
+        delete(path);
+    }
+
     @Override
     public void forceDirectory(String directory) throws IOException {
         forceDirectory(resolve(directory));

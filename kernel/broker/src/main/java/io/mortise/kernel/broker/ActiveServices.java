@@ -380,7 +380,9 @@ final class ActiveServices {
         config.started();
         openMonitoring(sessions, admin)
                 .load(load, topics, queues, readers, listeners.traffic(), protocols);
-        openControl(admin, requests);
+        if (!options.isIsolated()) {
+            openControl(admin, requests);
+        }
         closings.push(readiness::stopping);
         readiness.started();
     }

@@ -45,6 +45,7 @@ import java.util.function.Predicate;
  * @param aroundLogs wraps the file layer of each log directory
  * @param heap the heap whose live data limits new state
  * @param clock the source of time
+ * @param warmUp the broker's part in a {@link WarmUp}
  */
 record BrokerOptions(
         Path data,
@@ -59,9 +60,34 @@ record BrokerOptions(
         Map<String, Integer> ports,
         BiFunction<Path, FileLayer, FileLayer> aroundLogs,
         Heap heap,
-        Clock clock) {
+        Clock clock,
+        WarmUp.Part warmUp) {
     BrokerOptions {
         ports = Map.copyOf(ports);
+    }
+
+    /** Returns the options of a scratch broker, which has only the plugins that it is lent. */
+    static BrokerOptions ofScratchBroker(Path data, BrokerConfig config, Clock clock) {
+        return new BrokerOptions(
+                data,
+                new RelativePaths(data, null),
+                data.resolve("keys"),
+                config,
+                null,
+                null,
+                null,
+                _ -> false,
+                true,
+                Map.of(),
+                (_, files) -> files,
+                Heap.UNLIMITED,
+                clock,
+                WarmUp.Part.SCRATCH);
+    }
+
+    /** Returns true if the broker must open no port and no control socket. */
+    boolean isIsolated() {
+        return warmUp == WarmUp.Part.SCRATCH;
     }
 
     /**

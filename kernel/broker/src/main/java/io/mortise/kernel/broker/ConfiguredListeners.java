@@ -140,7 +140,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
         ListenerConfig.Advertised advertised = listener.advertised();
         ListenerConfig.Tls tls = listener.enabled() ? listener.tls() : null;
         return new ListenerSettings(
-                listener.enabled() ? listener.bind() : List.of(),
+                listener.enabled() && !options.isIsolated() ? listener.bind() : List.of(),
                 port(listener),
                 tls == null
                         ? null

@@ -9,13 +9,16 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.listener.InProcessDialer;
 import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginWarmUp;
 import io.mortise.kernel.plugin.PresentPlugins;
 import io.mortise.kernel.runtime.Heap;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.protocol.WarmUpClient;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 
@@ -28,6 +31,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -152,6 +156,22 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     /**
+     * Lets the {@link WarmUpClient} of a protocol plugin exchange messages with this broker. The
+     * client's topics and queues remain.
+     *
+     * @return the number of messages that it has received, or nothing if no such client runs
+     */
+    public OptionalInt exchangeMessages(String pluginId, int messages) throws IOException {
+        WarmUpClient client = new PluginWarmUp(plugins()).clients().get(pluginId);
+        if (client == null) {
+            return OptionalInt.empty();
+        }
+        try (var dialer = new InProcessDialer(lifecycle.get().listeners())) {
+            return OptionalInt.of(client.exchangeMessages(dialer, messages));
+        }
+    }
+
+    /**
      * Stops the broker. Closes the listeners first, then the sessions and partitions with their
      * data, and releases the data directory's lock last.
      */
@@ -173,6 +193,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private @Nullable Path bundles;
         private Predicate<String> classPathPlugins = id -> true;
         private boolean ephemeral = true;
+        private WarmUp.Part warmUp = WarmUp.Part.NONE;
         private Heap heap = Heap.UNLIMITED;
         private Clock clock = new SystemClock();
         private BiFunction<Path, FileLayer, FileLayer> aroundLogs = (_, files) -> files;
@@ -296,6 +317,15 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
+         * Lets a passive member of a cluster run a scratch broker once, so that its code is warm
+         * when it is elected. Some seconds of CPU time then shorten that failover.
+         */
+        public Builder warmUp() {
+            warmUp = WarmUp.Part.MEMBER;
+            return this;
+        }
+
+        /**
          * Validates the configuration as {@link #start} does, but creates no files and opens no
          * ports.
          *
@@ -333,7 +363,7 @@ public final class EmbeddedBroker implements AutoCloseable {
                         ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
                         : new EmbeddedBroker(new MemberSupervisor(options));
             }
-            var lifecycle = SingleNodeLifecycle.start(options);
+            var lifecycle = SingleNodeLifecycle.start(options, _ -> {});
             try {
                 lifecycle.awaitReady(READY_WITHIN.toNanos());
                 return new EmbeddedBroker(lifecycle);
@@ -396,7 +426,8 @@ public final class EmbeddedBroker implements AutoCloseable {
                         ports,
                         aroundLogs,
                         heap,
-                        clock);
+                        clock,
+                        warmUp);
             } catch (ConfigException bug) {
                 throw new IllegalStateException("the defaults are not valid", bug);
             }

@@ -91,8 +91,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     /** Null until the node has joined, on a journal node, and if its state index has failed. */
     private volatile @Nullable FollowedState followed;
 
-    /** True once the node has joined its group. */
-    private volatile boolean joined;
+    /** Null until the node has joined, and on a journal node. */
+    private volatile @Nullable WarmUp warmUp;
 
     /**
      * Opens the node without connecting it.
@@ -224,11 +224,16 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     private Standby standby() {
-        FollowedState state = followed;
-        if (state != null) {
-            return state.standby();
+        if (journal != null) {
+            return Standby.WARM;
         }
-        return journal != null ? Standby.WARM : joined ? Standby.COLD : Standby.LOADING;
+        WarmUp code = warmUp;
+        return code == null || !code.hasEnded() ? Standby.LOADING : stateStandby();
+    }
+
+    private Standby stateStandby() {
+        FollowedState state = followed;
+        return state == null ? Standby.COLD : state.standby();
     }
 
     /** Returns the state that {@code /health/ready} reports, in any role. */
@@ -246,19 +251,11 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             return true;
         }
         followState();
-        joined = true;
-        // Loading the protocols' classes would take a large part of a failover.
-        Replicator replicator = cluster.replicator();
-        core.environment()
-                .scheduler()
-                .execute(
-                        () ->
-                                plugins()
-                                        .preload(
-                                                PluginKind.PROTOCOL,
-                                                () ->
-                                                        replicator.role()
-                                                                == Replicator.Role.PASSIVE));
+        var started = closings.add(new WarmUp(core), WarmUp::close);
+        started.start(
+                options.warmUp() == WarmUp.Part.MEMBER,
+                () -> requireNonNull(passive).isReady() && stateStandby() != Standby.LOADING);
+        warmUp = started;
         return true;
     }
 
@@ -282,6 +279,10 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
 
     /** Starts serving clients. If this fails, the caller must close the node. */
     void activate() throws IOException, InterruptedException {
+        WarmUp code = warmUp;
+        if (code != null) {
+            code.cancel();
+        }
         cluster.raiseFeatureLevel().toCompletableFuture().join();
         if (journal != null) {
             leadGroup(journal);

@@ -127,7 +127,7 @@ final class Restore {
                                     found -> requireNode(options, found, "the backup"));
                     BackupSummary restored =
                             new Restore(options, fetched.file(), fetched.records()).restore(files);
-                    delete(files, DOWNLOAD);
+                    files.deleteTree(DOWNLOAD);
                     return restored;
                 });
     }
@@ -140,7 +140,7 @@ final class Restore {
         try {
             return fetch(options, temporary.below(folder), null).summary();
         } finally {
-            delete(temporary, folder);
+            temporary.deleteTree(folder);
         }
     }
 
@@ -238,19 +238,12 @@ final class Restore {
         }
     }
 
-    private static void empty(FileLayer files) throws IOException {
+    private static void empty(DiskFileLayer files) throws IOException {
         for (String name : files.list("")) {
             if (!name.equals(OF_FILE_SYSTEM)) {
-                delete(files, name);
+                files.deleteTree(name);
             }
         }
-    }
-
-    private static void delete(FileLayer files, String path) throws IOException {
-        for (String child : files.list(path)) {
-            delete(files, path + "/" + child);
-        }
-        files.delete(path);
     }
 
     private BackupSummary restore(DiskFileLayer files) throws IOException, InterruptedException {
@@ -276,7 +269,7 @@ final class Restore {
             }
             logs(files, found, new LogDirectoryIdentity(cluster, node));
         }
-        delete(files, "bundle-cache"); // It refers to the staging folder's path.
+        files.deleteTree("bundle-cache"); // It refers to the staging folder's path.
         for (String file : files.list(PLUGINS)) {
             if (!file.endsWith(".jar") && !file.endsWith(".jar.sig")) {
                 files.delete(PLUGINS + "/" + file);

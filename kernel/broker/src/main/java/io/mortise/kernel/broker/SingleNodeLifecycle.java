@@ -59,10 +59,14 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     private final NodeCore core;
     private final NodeComponents node;
 
-    /** Opens a node and starts serving clients. */
-    static SingleNodeLifecycle start(BrokerOptions options)
+    /**
+     * Opens a node and starts serving clients.
+     *
+     * @param morePlugins adds plugins to those of the options, before any is started
+     */
+    static SingleNodeLifecycle start(BrokerOptions options, Consumer<PluginHost> morePlugins)
             throws IOException, InterruptedException {
-        var lifecycle = new SingleNodeLifecycle(options);
+        var lifecycle = new SingleNodeLifecycle(options, morePlugins);
         try {
             lifecycle.requireNoRecovery();
             lifecycle.serve(lifecycle);
@@ -75,6 +79,11 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
 
     /** Opens a node without serving clients. */
     SingleNodeLifecycle(BrokerOptions options) throws IOException, InterruptedException {
+        this(options, _ -> {});
+    }
+
+    private SingleNodeLifecycle(BrokerOptions options, Consumer<PluginHost> morePlugins)
+            throws IOException, InterruptedException {
         this.options = options;
         options.checkUsersFile(options.users());
         BrokerConfig config = options.config();
@@ -93,6 +102,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
             NodeRuntime runtime =
                     NodeRuntime.open(options, files, config.logs().ringBytes(), closings);
             this.core = NodeParts.core(runtime, openMetadata(runtime, directory), () -> false);
+            morePlugins.accept(core.plugins());
             var storage = new NodeStorage(runtime, core, directory, null);
             this.node =
                     storage.openTopics(

@@ -31,7 +31,8 @@ class BrokerOptionsTest {
                         Map.of(),
                         (_, files) -> files,
                         Heap.UNLIMITED,
-                        new SystemClock())
+                        new SystemClock(),
+                        WarmUp.Part.NONE)
                 .partitions();
     }
 

@@ -44,7 +44,8 @@ record ClassPathUnit(
     }
 
     /** Returns true if the class comes from the same jar or directory as the descriptor. */
-    boolean owns(Class<?> type) {
+    @Override
+    public boolean owns(Class<?> type, ClassLoader opened) {
         CodeSource source = type.getProtectionDomain().getCodeSource();
         return source != null && root.equals(source.getLocation().toString());
     }

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.config.NearestName;
+import static io.mortise.kernel.plugin.PluginSlots.shutDown;
+
+import static java.util.Comparator.reverseOrder;
+
 import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
@@ -19,19 +22,14 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Installs, starts, stops and upgrades the broker's plugins. Commands are blocking and thread-safe,
@@ -51,7 +49,7 @@ public final class PluginHost implements AutoCloseable {
     private final LoaderLeaks leaks;
     private final PluginUpgrades upgrades;
     private final Activators activators = new Activators();
-    private final Map<String, PluginSlot> slots = new ConcurrentSkipListMap<>();
+    private final PluginSlots slots;
 
     /** Serializes installs, upgrades and uninstalls. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -75,6 +73,7 @@ public final class PluginHost implements AutoCloseable {
             LifecycleLimits limits) {
         this.store = store;
         this.scheduler = scheduler;
+        this.slots = new PluginSlots(scheduler);
         this.settings = settings;
         this.hold = hold;
         this.limits = limits;
@@ -120,7 +119,7 @@ public final class PluginHost implements AutoCloseable {
 
     /** Returns why a plugin has no usable bundle, or null if it has one or is not installed. */
     @Nullable String fault(String id) {
-        PluginSlot slot = slots.get(id);
+        PluginSlot slot = slots.find(id);
         return slot != null && slot.unit() instanceof AbsentUnit absent ? absent.fault() : null;
     }
 
@@ -146,7 +145,7 @@ public final class PluginHost implements AutoCloseable {
      */
     void follow(String id, @Nullable PluginEntry former, @Nullable PluginEntry entry)
             throws IOException {
-        PluginSlot old = slots.get(id);
+        PluginSlot old = slots.find(id);
         PluginEntry upgrade = entry == null || entry.hash().isEmpty() ? null : entry;
         if (old != null && upgrade != null && upgrades.follow(old, former, upgrade)) {
             return;
@@ -162,8 +161,7 @@ public final class PluginHost implements AutoCloseable {
         }
         PluginUnit unit = store.unit(id, entry);
         if (unit != null) {
-            PluginSlot slot = slot(unit);
-            slots.put(id, slot);
+            PluginSlot slot = add(unit);
             if (isEngineInCluster(slot) && slot.status().state() == PluginState.INSTALLED) {
                 startOrMarkFailed(slot);
             }
@@ -188,12 +186,11 @@ public final class PluginHost implements AutoCloseable {
      * Another node may have changed that since they were added.
      */
     public void refreshDesiredStates() {
-        slots.replaceAll(
-                (_, slot) ->
-                        slot.descriptor().kind() == PluginKind.STORAGE
-                                        || slot.status().state() == PluginState.ACTIVE
-                                ? slot
-                                : slot(slot.unit()));
+        slots.all()
+                .filter(slot -> slot.descriptor().kind() != PluginKind.STORAGE)
+                .filter(slot -> slot.status().state() != PluginState.ACTIVE)
+                .toList()
+                .forEach(slot -> add(slot.unit()));
     }
 
     /**
@@ -202,18 +199,14 @@ public final class PluginHost implements AutoCloseable {
      * handles no commands.
      */
     public void followDesiredStates(Set<PluginKind> kinds) {
-        for (PluginSlot slot : List.copyOf(slots.values())) {
-            if (!kinds.contains(slot.descriptor().kind())) {
-                continue;
-            }
+        for (PluginSlot slot : slots.ofKinds(kinds)) {
             PluginStatus status = slot.status();
             boolean stopped = status.state() == PluginState.STOPPED;
             boolean unused = stopped && status.reason() != null;
             PluginSlot current = slot;
             if (!unused && stopped != (wanted(slot) == DesiredState.STOPPED)) {
                 shutDown(slot, drainNanos());
-                current = slot(slot.unit());
-                slots.put(status.id(), current);
+                current = add(slot.unit());
             }
             if (current.status().state() == PluginState.INSTALLED) {
                 startOrMarkFailed(current);
@@ -231,7 +224,9 @@ public final class PluginHost implements AutoCloseable {
         for (PluginUnit unit : ClassPathUnit.all(loader, inspection)) {
             if (wanted.test(unit.descriptor().id())) {
                 store.delivered(unit.descriptor().id());
-                slots.putIfAbsent(unit.descriptor().id(), slot(unit));
+                if (slots.find(unit.descriptor().id()) == null) {
+                    add(unit);
+                }
             }
         }
     }
@@ -240,7 +235,7 @@ public final class PluginHost implements AutoCloseable {
     public void addBundles() throws IOException {
         for (PluginUnit unit : store.units()) {
             PluginDescriptor descriptor = unit.descriptor();
-            slots.put(descriptor.id(), slot(unit));
+            add(unit);
             String available = store.versions(descriptor.id(), descriptor.version()).available();
             if (available != null) {
                 LOG.warn(
@@ -251,7 +246,8 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private PluginSlot slot(PluginUnit unit) {
+    /** Adds a plugin without starting it, in place of any slot of the same id. */
+    PluginSlot add(PluginUnit unit) {
         PluginDescriptor descriptor = unit.descriptor();
         boolean unused =
                 descriptor.optional() && settings.apply(descriptor.id()).settings().isEmpty();
@@ -261,6 +257,7 @@ public final class PluginHost implements AutoCloseable {
         if (unused) {
             slot.unused("runs with settings: plugins." + descriptor.id() + " in mortise.yaml");
         }
+        slots.put(slot);
         return slot;
     }
 
@@ -269,48 +266,22 @@ public final class PluginHost implements AutoCloseable {
      * is marked FAILED and does not affect the others.
      */
     public void start(Set<PluginKind> kinds) throws InterruptedException {
-        var starting = new ArrayList<PluginSlot>();
-        for (PluginSlot slot : slots.values()) {
-            if (kinds.contains(slot.descriptor().kind())
-                    && slot.status().state() != PluginState.STOPPED
-                    && wanted(slot) == DesiredState.ACTIVE) {
-                starting.add(slot);
-            }
-        }
-        var done = new CountDownLatch(starting.size());
-        for (PluginSlot slot : starting) {
-            scheduler.execute(() -> startAtBoot(slot, done));
-        }
-        done.await();
-    }
-
-    /**
-     * Loads the classes of the enabled plugins of one kind that have not been started. Blocks.
-     *
-     * @param wanted returns false when the plugins are about to be started or closed
-     */
-    public void preload(PluginKind kind, BooleanSupplier wanted) {
-        for (PluginSlot slot : slots.values()) {
-            if (slot.descriptor().kind() == kind
-                    && slot.status().state() == PluginState.INSTALLED
-                    && wanted.getAsBoolean()) {
-                try {
-                    slot.unit().preload(wanted);
-                } catch (RuntimeException failed) {
-                    LOG.debug("Cannot preload {}", slot.descriptor().title(), failed);
-                }
-            }
-        }
+        List<PluginSlot> starting =
+                slots.ofKinds(kinds).stream()
+                        .filter(slot -> slot.status().state() != PluginState.STOPPED)
+                        .filter(slot -> wanted(slot) == DesiredState.ACTIVE)
+                        .toList();
+        slots.runConcurrently(starting, this::startOrMarkFailed, Long.MAX_VALUE);
     }
 
     /** Returns the descriptors of all plugins, running or not. */
     public List<PluginDescriptor> descriptors() {
-        return slots.values().stream().map(PluginSlot::descriptor).toList();
+        return slots.all().map(PluginSlot::descriptor).toList();
     }
 
     /** Returns the status of all plugins, sorted by id. */
     public List<PluginStatus> list() {
-        return slots.values().stream().map(PluginSlot::status).toList();
+        return slots.all().map(PluginSlot::status).toList();
     }
 
     /** Returns the status of one plugin. */
@@ -333,38 +304,24 @@ public final class PluginHost implements AutoCloseable {
 
     /** Returns the ids of active plugins that are not ready to serve yet. */
     public List<String> notReady() {
-        return slots.entrySet().stream()
-                .filter(entry -> !entry.getValue().ready())
-                .map(Map.Entry::getKey)
-                .toList();
+        return slots.ids(slot -> !slot.ready());
     }
 
     /** Returns the ids of active plugins that cannot refresh their keys. */
     public List<String> withStaleKeys() {
-        return slots.values().stream()
-                .filter(PluginSlot::hasStaleKeys)
-                .map(slot -> slot.descriptor().id())
-                .toList();
+        return slots.ids(PluginSlot::hasStaleKeys);
     }
 
     /**
      * Returns the versions that did not start and whose predecessors were started, by plugin id.
      */
     public Map<String, String> abandonedVersions() {
-        Map<String, String> versions = new TreeMap<>();
-        slots.forEach(
-                (id, slot) -> {
-                    String version = slot.abandonedVersion();
-                    if (version != null) {
-                        versions.put(id, version);
-                    }
-                });
-        return versions;
+        return slots.abandonedVersions();
     }
 
     /** Returns the ids of the optional shipped plugins that are not installed. */
     public List<String> offered() {
-        return store.offered().ids().stream().filter(id -> !slots.containsKey(id)).toList();
+        return store.offered().ids().stream().filter(id -> slots.find(id) == null).toList();
     }
 
     /**
@@ -406,7 +363,7 @@ public final class PluginHost implements AutoCloseable {
         Origin origin = trusted(received);
         PluginDescriptor descriptor = inspected(received).descriptor();
         String id = descriptor.id();
-        if (slots.containsKey(id)) {
+        if (slots.find(id) != null) {
             store.discard(received);
             throw new RefusedException(
                     Reason.RESOURCE_EXISTS,
@@ -422,7 +379,7 @@ public final class PluginHost implements AutoCloseable {
         }
         store.deleteUnusedBundles();
         var slot = new PluginSlot(this, unit, PluginState.INSTALLED);
-        slots.put(id, slot);
+        slots.put(slot);
         slot.start();
         return slot.status();
     }
@@ -444,10 +401,10 @@ public final class PluginHost implements AutoCloseable {
     private PluginStatus upgradeNow(BundleFile received) throws IOException {
         Origin origin = trusted(received);
         PluginDescriptor next = inspected(received).descriptor();
-        PluginSlot slot = slots.get(next.id());
+        PluginSlot slot = slots.find(next.id());
         if (slot == null) {
             store.discard(received);
-            throw unknown(next.id(), "use install");
+            throw PluginSlots.unknown(next.id(), "use install");
         }
         return upgrades.upgrade(slot, received, next, origin);
     }
@@ -541,7 +498,7 @@ public final class PluginHost implements AutoCloseable {
 
     /** Returns a message that names the plugin and why it is not running, or null if it is. */
     public @Nullable String absence(String id) {
-        PluginSlot slot = slots.get(id);
+        PluginSlot slot = slots.find(id);
 
         if (slot == null) {
             return "plugin "
@@ -594,7 +551,7 @@ public final class PluginHost implements AutoCloseable {
      */
     public PluginPlan plan(BundleFile received) {
         PluginDescriptor next = received.contents().descriptor();
-        PluginSlot slot = slots.get(next.id());
+        PluginSlot slot = slots.find(next.id());
         return slot == null
                 ? new PluginPlan(next, null, List.of())
                 : new PluginPlan(
@@ -608,21 +565,9 @@ public final class PluginHost implements AutoCloseable {
 
     /** Returns a message for each current plugin problem, or an empty list. */
     public List<String> doctor() {
-        var findings = new ArrayList<String>();
-        slots.values().forEach(PluginSlot::recheck);
-        for (PluginStatus status : list()) {
-            if (status.state() == PluginState.FAILED && status.reason() != null) {
-                findings.add(status.reason());
-            }
-            if (status.note() != null) {
-                findings.add("plugin '" + status.id() + "': " + status.note());
-            }
-        }
-        for (String id : notReady()) {
-            findings.add("plugin '" + id + "' is active but not ready yet");
-        }
-        findings.addAll(leaks.remaining());
-        return findings.stream().distinct().toList();
+        return Stream.concat(slots.findings().stream(), leaks.remaining().stream())
+                .distinct()
+                .toList();
     }
 
     /** Stops all plugins in the reverse of their start order, and then the OSGi framework. */
@@ -634,16 +579,9 @@ public final class PluginHost implements AutoCloseable {
 
     /** Stops the plugins of these kinds, in the reverse of the order in which kinds are started. */
     public void stopKinds(Set<PluginKind> kinds) {
-        var order = new TreeMap<PluginKind, List<PluginSlot>>();
-        for (PluginSlot slot : slots.values()) {
-            if (kinds.contains(slot.descriptor().kind())) {
-                order.computeIfAbsent(slot.descriptor().kind(), kind -> new ArrayList<>())
-                        .add(slot);
-            }
-        }
-        for (List<PluginSlot> stopping : order.descendingMap().values()) {
-            stopping.forEach(slot -> shutDown(slot, drainNanos()));
-        }
+        slots.ofKinds(kinds).stream()
+                .sorted(Comparator.comparing(slot -> slot.descriptor().kind(), reverseOrder()))
+                .forEachOrdered(slot -> shutDown(slot, drainNanos()));
     }
 
     /**
@@ -656,23 +594,10 @@ public final class PluginHost implements AutoCloseable {
     public Set<String> stopConcurrently(
             Set<PluginKind> kinds, long maxDrainNanos, long timeoutNanos)
             throws InterruptedException {
-        List<PluginSlot> stopping =
-                slots.values().stream()
-                        .filter(slot -> kinds.contains(slot.descriptor().kind()))
-                        .toList();
-        Set<String> running = new ConcurrentSkipListSet<>();
-        var done = new CountDownLatch(stopping.size());
-        for (PluginSlot slot : stopping) {
-            String id = slot.descriptor().id();
-            running.add(id);
-            scheduler.execute(
-                    () -> {
-                        shutDown(slot, Math.min(maxDrainNanos, drainNanos()));
-                        running.remove(id);
-                        done.countDown();
-                    });
-        }
-        return done.await(timeoutNanos, TimeUnit.NANOSECONDS) ? Set.of() : new TreeSet<>(running);
+        return slots.runConcurrently(
+                slots.ofKinds(kinds),
+                slot -> shutDown(slot, Math.min(maxDrainNanos, drainNanos())),
+                timeoutNanos);
     }
 
     PluginRun run(PluginUnit unit, @Nullable PluginRun previous, Runnable onDefect) {
@@ -733,14 +658,6 @@ public final class PluginHost implements AutoCloseable {
         return store.wanted(slot.descriptor().id());
     }
 
-    private void startAtBoot(PluginSlot slot, CountDownLatch done) {
-        try {
-            startOrMarkFailed(slot);
-        } finally {
-            done.countDown();
-        }
-    }
-
     private void startOrMarkFailed(PluginSlot slot) {
         try {
             slot.start();
@@ -755,27 +672,11 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private static void shutDown(PluginSlot slot, long drainNanos) {
-        try {
-            slot.shutDown(drainNanos);
-        } catch (RuntimeException failed) {
-            LOG.error(
-                    "{} failed to stop; the shutdown continues", slot.descriptor().title(), failed);
-        }
-    }
-
     PluginSlot slot(String id) {
-        PluginSlot slot = slots.get(id);
-        if (slot == null) {
-            String nearest = NearestName.of(id, slots.keySet());
-            throw unknown(
-                    id, nearest == null ? "see plugin list" : "did you mean " + nearest + "?");
-        }
-        return slot;
+        return slots.get(id);
     }
 
-    private static RefusedException unknown(String id, String remedy) {
-        return new RefusedException(
-                Reason.UNKNOWN_RESOURCE, "no plugin '" + id + "' is installed: " + remedy);
+    PluginSlots slots() {
+        return slots;
     }
 }

@@ -251,7 +251,7 @@ final class PluginRun {
         boolean any = false;
         for (ServiceLoader.Provider<P> provider :
                 ServiceLoader.load(activator.service(), starting.loader()).stream().toList()) {
-            if (mine(provider.type(), starting.loader())) {
+            if (unit.owns(provider.type(), starting.loader())) {
                 any = true;
                 ActivePlugin started =
                         predecessor == null
@@ -272,12 +272,6 @@ final class PluginRun {
                             + activator.service().getName()
                             + ": list its class in META-INF/services and build it again");
         }
-    }
-
-    private boolean mine(Class<?> type, ClassLoader loader) {
-        return unit instanceof ClassPathUnit flat
-                ? flat.owns(type)
-                : loader.equals(type.getClassLoader());
     }
 
     private void stopAll(long drainNanos, List<String> faults) {

@@ -25,6 +25,11 @@ interface PluginUnit {
      */
     ClassLoader open();
 
+    /** Returns true if a class is the plugin's own, given the loader from {@link #open}. */
+    default boolean owns(Class<?> type, ClassLoader opened) {
+        return opened.equals(type.getClassLoader());
+    }
+
     /**
      * Loads and verifies the plugin's own classes without running any of its code, so that a later
      * start is quicker. Needs no lock.

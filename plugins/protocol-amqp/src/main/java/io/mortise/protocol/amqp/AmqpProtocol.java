@@ -7,10 +7,13 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.WarmUpClient;
+
+import java.io.IOException;
 
 /** The plugin {@code protocol-amqp}. */
-public final class AmqpProtocol implements ProtocolProvider {
-    private static final String LISTENER = "amqp";
+public final class AmqpProtocol implements ProtocolProvider, WarmUpClient {
+    static final String LISTENER = "amqp";
     private static final int PORT = 5672;
 
     @Override
@@ -26,5 +29,10 @@ public final class AmqpProtocol implements ProtocolProvider {
                         settings.handshakeTimeoutSeconds());
         server.listening(context.listen(spec, server::accept));
         return server;
+    }
+
+    @Override
+    public int exchangeMessages(Dialer broker, int messages) throws IOException {
+        return AmqpTraffic.exchange(broker, messages);
     }
 }

@@ -85,7 +85,7 @@ final class KafkaListener implements Protocol {
                     parts.add(
                             context.listen(
                                     new ListenerSpec(
-                                            "kafka",
+                                            KafkaProtocol.LISTENER,
                                             DEFAULT_PORT,
                                             new KafkaDetector(),
                                             FIRST_FRAME_TIMEOUT_SECONDS),

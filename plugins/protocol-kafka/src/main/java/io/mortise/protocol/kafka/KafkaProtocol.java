@@ -9,9 +9,15 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolProvider;
+import io.mortise.spi.protocol.WarmUpClient;
+
+import java.io.IOException;
 
 /** The entry point of the plugin that serves Kafka clients. */
-public final class KafkaProtocol implements ProtocolProvider, StatelessProtocolProvider {
+public final class KafkaProtocol
+        implements ProtocolProvider, StatelessProtocolProvider, WarmUpClient {
+    static final String LISTENER = "kafka";
+
     @Override
     public Protocol start(ProtocolContext context) {
         return new KafkaServer(context);
@@ -22,5 +28,10 @@ public final class KafkaProtocol implements ProtocolProvider, StatelessProtocolP
         return new KafkaListener(
                 context,
                 (services, sessions, _) -> Handlers.ofBrokerNode(context, services, sessions));
+    }
+
+    @Override
+    public int exchangeMessages(Dialer broker, int messages) throws IOException {
+        return KafkaTraffic.exchange(broker, messages);
     }
 }

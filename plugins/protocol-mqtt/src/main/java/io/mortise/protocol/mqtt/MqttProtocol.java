@@ -9,10 +9,14 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolProvider;
+import io.mortise.spi.protocol.WarmUpClient;
+
+import java.io.IOException;
 
 /** The entry point of the {@code protocol-mqtt} plugin. */
-public final class MqttProtocol implements ProtocolProvider, StatelessProtocolProvider {
-    private static final String LISTENER = "mqtt";
+public final class MqttProtocol
+        implements ProtocolProvider, StatelessProtocolProvider, WarmUpClient {
+    static final String LISTENER = "mqtt";
     private static final int PORT = 1883;
 
     @Override
@@ -29,5 +33,10 @@ public final class MqttProtocol implements ProtocolProvider, StatelessProtocolPr
     @Override
     public Protocol startStateless(StatelessProtocolContext context) {
         return start(context);
+    }
+
+    @Override
+    public int exchangeMessages(Dialer broker, int messages) throws IOException {
+        return MqttTraffic.exchange(broker, messages);
     }
 }

@@ -5,11 +5,21 @@ package io.mortise.protocol.rocketmq;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.WarmUpClient;
+
+import java.io.IOException;
 
 /** The entry point of the RocketMQ protocol plugin. */
-public final class RocketMqProtocol implements ProtocolProvider {
+public final class RocketMqProtocol implements ProtocolProvider, WarmUpClient {
+    static final String LISTENER = "rocketmq";
+
     @Override
     public Protocol start(ProtocolContext context) {
         return new RocketMqServer(context);
+    }
+
+    @Override
+    public int exchangeMessages(Dialer broker, int messages) throws IOException {
+        return RocketMqTraffic.exchange(broker, messages);
     }
 }

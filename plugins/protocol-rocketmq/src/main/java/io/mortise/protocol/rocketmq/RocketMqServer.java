@@ -64,7 +64,7 @@ final class RocketMqServer
                     Listening.open(
                             context,
                             new ListenerSpec(
-                                    "rocketmq",
+                                    RocketMqProtocol.LISTENER,
                                     DEFAULT_PORT,
                                     new RemotingDetector(),
                                     FIRST_FRAME_TIMEOUT_SECONDS,

@@ -1,8 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.cli.training;
+package io.mortise.protocol.mqtt;
 
-import static io.mortise.cli.training.Connection.expect;
+import static io.mortise.connections.client.ClientConnection.expect;
+
+import io.mortise.connections.client.Burst;
+import io.mortise.connections.client.ClientConnection;
+import io.mortise.connections.client.Packet;
+import io.mortise.spi.protocol.WarmUpClient.Dialer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,32 +30,32 @@ final class MqttTraffic {
     private static final int CLEAN_START = 0x02;
     private static final int SESSION_EXPIRY = 0x11;
 
-    private final int port;
+    private final Dialer dialer;
     private final boolean version5;
     private final int qos;
     private final String topic;
 
-    private MqttTraffic(int port, boolean version5, int qos) {
-        this.port = port;
+    private MqttTraffic(Dialer dialer, boolean version5, int qos) {
+        this.dialer = dialer;
         this.version5 = version5;
         this.qos = qos;
         this.topic = "mqtt-" + (version5 ? 5 : 3) + "-" + qos;
     }
 
     /** Runs the traffic and returns the number of messages that the subscribers received. */
-    static int exchange(int port, int messages) throws IOException {
+    static int exchange(Dialer dialer, int messages) throws IOException {
         int third = messages / 3;
-        return new MqttTraffic(port, false, 1).run(third)
-                + new MqttTraffic(port, true, 1).run(third)
-                + new MqttTraffic(port, false, 0).run(messages - 2 * third);
+        return new MqttTraffic(dialer, false, 1).run(third)
+                + new MqttTraffic(dialer, true, 1).run(third)
+                + new MqttTraffic(dialer, false, 0).run(messages - 2 * third);
     }
 
     private int run(int messages) throws IOException {
-        try (var publisher = new Connection(port);
-                var subscriber = new Connection(port)) {
+        try (var publisher = new ClientConnection(dialer, MqttProtocol.LISTENER);
+                var subscriber = new ClientConnection(dialer, MqttProtocol.LISTENER)) {
             connect(publisher, "publisher");
             connect(subscriber, "subscriber");
-            Bytes filter = properties(new Bytes().int16(1)).text16(topic + "/#").int8(qos);
+            Packet filter = properties(new Packet().int16(1)).text16(topic + "/#").int8(qos);
             send(subscriber, SUBSCRIBE, filter);
             read(subscriber, SUBACK);
             int received = 0;
@@ -58,17 +63,17 @@ final class MqttTraffic {
                 publish(publisher, burst);
                 received += receive(subscriber, burst);
             }
-            send(publisher, PUBLISH | RETAIN, properties(new Bytes().text16("state/on")).int8(1));
-            send(publisher, PINGREQ, new Bytes());
+            send(publisher, PUBLISH | RETAIN, properties(new Packet().text16("state/on")).int8(1));
+            send(publisher, PINGREQ, new Packet());
             read(publisher, PINGRESP);
-            send(publisher, DISCONNECT, new Bytes());
-            send(subscriber, DISCONNECT, new Bytes());
+            send(publisher, DISCONNECT, new Packet());
+            send(subscriber, DISCONNECT, new Packet());
             return received;
         }
     }
 
-    private void connect(Connection client, String name) throws IOException {
-        Bytes packet = new Bytes().text16("MQTT");
+    private void connect(ClientConnection client, String name) throws IOException {
+        Packet packet = new Packet().text16("MQTT");
         if (version5) {
             packet.int8(5).int8(0).int16(0).varint(5).int8(SESSION_EXPIRY).int32(3600);
         } else {
@@ -78,9 +83,9 @@ final class MqttTraffic {
         expect("CONNACK's code", 0, read(client, CONNACK).get(1));
     }
 
-    private void publish(Connection publisher, Burst burst) throws IOException {
+    private void publish(ClientConnection publisher, Burst burst) throws IOException {
         for (int id = 1; id <= burst.messages(); id++) {
-            Bytes packet = new Bytes().text16(topic + "/device/" + id % 16);
+            Packet packet = new Packet().text16(topic + "/device/" + id % 16);
             if (qos > 0) {
                 packet.int16(id);
             }
@@ -91,26 +96,26 @@ final class MqttTraffic {
         }
     }
 
-    private int receive(Connection subscriber, Burst burst) throws IOException {
+    private int receive(ClientConnection subscriber, Burst burst) throws IOException {
         for (int i = 0; i < burst.messages(); i++) {
             ByteBuffer packet = read(subscriber, PUBLISH);
-            Bytes.readText16(packet);
+            Packet.readText16(packet);
             if (qos > 0) {
-                send(subscriber, PUBACK, new Bytes().int16(packet.getShort()));
+                send(subscriber, PUBACK, new Packet().int16(packet.getShort()));
             }
         }
         return burst.messages();
     }
 
-    private Bytes properties(Bytes packet) {
+    private Packet properties(Packet packet) {
         return version5 ? packet.varint(0) : packet;
     }
 
-    private static void send(Connection client, int header, Bytes body) throws IOException {
-        client.send(new Bytes().int8(header).varint(body.size()).raw(body));
+    private static void send(ClientConnection client, int header, Packet body) throws IOException {
+        client.send(new Packet().int8(header).varint(body.size()).raw(body));
     }
 
-    private static ByteBuffer read(Connection client, int type) throws IOException {
+    private static ByteBuffer read(ClientConnection client, int type) throws IOException {
         expect("the packet's type", type >> 4, client.readByte() >> 4);
         int length = 0;
         for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {

@@ -1,8 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.cli.training;
+package io.mortise.protocol.amqp;
 
-import static io.mortise.cli.training.Connection.expect;
+import static io.mortise.connections.client.ClientConnection.expect;
+
+import io.mortise.connections.client.Burst;
+import io.mortise.connections.client.ClientConnection;
+import io.mortise.connections.client.Packet;
+import io.mortise.spi.protocol.WarmUpClient.Dialer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,19 +56,19 @@ final class AmqpTraffic {
     }
 
     /** Runs the traffic and returns the number of messages that the consumers received. */
-    static int exchange(int port, int messages) throws IOException {
-        return new AmqpTraffic(true).run(port, messages / 2)
-                + new AmqpTraffic(false).run(port, messages - messages / 2);
+    static int exchange(Dialer dialer, int messages) throws IOException {
+        return new AmqpTraffic(true).run(dialer, messages / 2)
+                + new AmqpTraffic(false).run(dialer, messages - messages / 2);
     }
 
-    private int run(int port, int messages) throws IOException {
-        try (var publisher = new Connection(port);
-                var consumer = new Connection(port)) {
+    private int run(Dialer dialer, int messages) throws IOException {
+        try (var publisher = new ClientConnection(dialer, AmqpProtocol.LISTENER);
+                var consumer = new ClientConnection(dialer, AmqpProtocol.LISTENER)) {
             open(publisher);
             open(consumer);
             consume(consumer);
             if (persistent) {
-                call(publisher, CHANNEL, CONFIRM_SELECT, new Bytes().int8(0));
+                call(publisher, CHANNEL, CONFIRM_SELECT, new Packet().int8(0));
             }
             int received = 0;
             for (Burst burst : Burst.of(messages)) {
@@ -76,42 +81,43 @@ final class AmqpTraffic {
         }
     }
 
-    private static void open(Connection client) throws IOException {
-        client.send(new Bytes().int8('A').int8('M').int8('Q').int8('P').int32(0x0901));
+    private static void open(ClientConnection client) throws IOException {
+        client.send(new Packet().int8('A').int8('M').int8('Q').int8('P').int32(0x0901));
         method(client, CONNECTION_START);
-        Bytes capabilities = new Bytes().text8("basic.nack").int8('t').int8(1);
-        Bytes properties = new Bytes().text8("capabilities").int8('F').sized32(capabilities);
-        Bytes login = new Bytes().sized32(properties).text8("PLAIN");
+        Packet capabilities = new Packet().text8("basic.nack").int8('t').int8(1);
+        Packet properties = new Packet().text8("capabilities").int8('F').sized32(capabilities);
+        Packet login = new Packet().sized32(properties).text8("PLAIN");
         login.int16(0).text16("\0guest\0guest").text8("en_US");
         send(client, 0, CONNECTION_START + 1, login);
         method(client, CONNECTION_TUNE);
-        send(client, 0, CONNECTION_TUNE + 1, new Bytes().int16(16).int32(1 << 17).int16(600));
-        call(client, 0, CONNECTION_OPEN, new Bytes().text8("/").text8("").int8(0));
-        call(client, CHANNEL, CHANNEL_OPEN, new Bytes().text8(""));
+        send(client, 0, CONNECTION_TUNE + 1, new Packet().int16(16).int32(1 << 17).int16(600));
+        call(client, 0, CONNECTION_OPEN, new Packet().text8("/").text8("").int8(0));
+        call(client, CHANNEL, CHANNEL_OPEN, new Packet().text8(""));
     }
 
-    private void consume(Connection consumer) throws IOException {
+    private void consume(ClientConnection consumer) throws IOException {
         int durable = persistent ? SECOND_FLAG : 0;
         int noAck = persistent ? 0 : SECOND_FLAG;
         call(consumer, CHANNEL, EXCHANGE_DECLARE, named().text8("direct").int8(durable).int32(0));
         call(consumer, CHANNEL, QUEUE_DECLARE, named().int8(durable).int32(0));
         call(consumer, CHANNEL, QUEUE_BIND, named().text8(name).text8("key").int8(0).int32(0));
-        call(consumer, CHANNEL, BASIC_QOS, new Bytes().int32(0).int16(100).int8(0));
+        call(consumer, CHANNEL, BASIC_QOS, new Packet().int32(0).int16(100).int8(0));
         call(consumer, CHANNEL, BASIC_CONSUME, named().text8("").int8(noAck).int32(0));
     }
 
-    private void publish(Connection publisher, Burst burst) throws IOException {
-        Bytes header = new Bytes().int16(BASIC_PUBLISH >> 16).int16(0).int64(burst.payloadBytes());
+    private void publish(ClientConnection publisher, Burst burst) throws IOException {
+        Packet header =
+                new Packet().int16(BASIC_PUBLISH >> 16).int16(0).int64(burst.payloadBytes());
         if (persistent) {
             header.int16(HAS_DELIVERY_MODE).int8(2);
         } else {
             header.int16(0);
         }
-        Bytes publish = new Bytes().int32(BASIC_PUBLISH).raw(named()).text8("key").int8(0);
-        Bytes message =
+        Packet publish = new Packet().int32(BASIC_PUBLISH).raw(named()).text8("key").int8(0);
+        Packet message =
                 frame(METHOD, CHANNEL, publish)
                         .raw(frame(HEADER, CHANNEL, header))
-                        .raw(frame(BODY, CHANNEL, new Bytes().raw(burst.payload())));
+                        .raw(frame(BODY, CHANNEL, new Packet().raw(burst.payload())));
         for (int i = 0; i < burst.messages(); i++) {
             publisher.send(message);
         }
@@ -123,21 +129,21 @@ final class AmqpTraffic {
         }
     }
 
-    private int receive(Connection consumer, Burst burst) throws IOException {
+    private int receive(ClientConnection consumer, Burst burst) throws IOException {
         for (int i = 0; i < burst.messages(); i++) {
             ByteBuffer delivery = method(consumer, BASIC_DELIVER);
             long tag = delivery.getLong(delivery.position() + 1 + delivery.get());
             read(consumer, HEADER);
             expect("the body's size", burst.payloadBytes(), read(consumer, BODY).remaining());
             if (persistent) {
-                send(consumer, CHANNEL, BASIC_ACK, new Bytes().int64(tag).int8(0));
+                send(consumer, CHANNEL, BASIC_ACK, new Packet().int64(tag).int8(0));
             }
         }
         return burst.messages();
     }
 
-    private static void close(Connection client) throws IOException {
-        Bytes fine = new Bytes().int16(200).text8("OK").int32(0);
+    private static void close(ClientConnection client) throws IOException {
+        Packet fine = new Packet().int16(200).text8("OK").int32(0);
         call(client, CHANNEL, CHANNEL_CLOSE, fine);
         call(client, 0, CONNECTION_CLOSE, fine);
     }
@@ -145,33 +151,33 @@ final class AmqpTraffic {
     /**
      * Encodes the reserved field and the name, which is the same for the exchange and the queue.
      */
-    private Bytes named() {
-        return new Bytes().int16(0).text8(name);
+    private Packet named() {
+        return new Packet().int16(0).text8(name);
     }
 
-    private static void call(Connection client, int channel, int method, Bytes arguments)
+    private static void call(ClientConnection client, int channel, int method, Packet arguments)
             throws IOException {
         send(client, channel, method, arguments);
         method(client, method + 1);
     }
 
-    private static void send(Connection client, int channel, int method, Bytes arguments)
+    private static void send(ClientConnection client, int channel, int method, Packet arguments)
             throws IOException {
-        client.send(frame(METHOD, channel, new Bytes().int32(method).raw(arguments)));
+        client.send(frame(METHOD, channel, new Packet().int32(method).raw(arguments)));
     }
 
-    private static Bytes frame(int type, int channel, Bytes payload) {
-        return new Bytes().int8(type).int16(channel).sized32(payload).int8(FRAME_END);
+    private static Packet frame(int type, int channel, Packet payload) {
+        return new Packet().int8(type).int16(channel).sized32(payload).int8(FRAME_END);
     }
 
-    private static ByteBuffer method(Connection client, int method) throws IOException {
+    private static ByteBuffer method(ClientConnection client, int method) throws IOException {
         ByteBuffer frame = read(client, METHOD);
         expect("the method's class", method >> 16, frame.getShort());
         expect("the method", method & 0xFFFF, frame.getShort());
         return frame;
     }
 
-    private static ByteBuffer read(Connection client, int type) throws IOException {
+    private static ByteBuffer read(ClientConnection client, int type) throws IOException {
         ByteBuffer head = client.read(7);
         expect("the frame's type", type, head.get());
         ByteBuffer payload = client.read(head.getInt(3));

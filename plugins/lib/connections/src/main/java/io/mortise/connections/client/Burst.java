@@ -1,20 +1,20 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.cli.training;
+package io.mortise.connections.client;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group of messages that are all sent before any is read. Counts and sizes vary, so that the
- * JVM's profiles suit both single messages and a saturated connection.
+ * A group of messages that are all sent before any is read. Counts and sizes vary, so that the code
+ * for single messages and for a saturated connection both runs.
  */
-record Burst(int messages, int payloadBytes) {
+public record Burst(int messages, int payloadBytes) {
     private static final int[] COUNTS = {1, 3, 200, 20, 60};
     private static final int[] SIZES = {100, 100, 16, 100, 100, 100, 1500};
 
     /** Splits a total number of messages into bursts. */
-    static List<Burst> of(int messages) {
+    public static List<Burst> of(int messages) {
         var bursts = new ArrayList<Burst>();
         int left = messages;
         while (left > 0) {
@@ -25,7 +25,7 @@ record Burst(int messages, int payloadBytes) {
         return bursts;
     }
 
-    byte[] payload() {
+    public byte[] payload() {
         return new byte[payloadBytes];
     }
 }

@@ -1,8 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.cli.training;
+package io.mortise.protocol.kafka;
 
-import static io.mortise.cli.training.Connection.expect;
+import static io.mortise.connections.client.ClientConnection.expect;
+
+import io.mortise.connections.client.Burst;
+import io.mortise.connections.client.ClientConnection;
+import io.mortise.connections.client.Packet;
+import io.mortise.spi.protocol.WarmUpClient.Dialer;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -17,7 +22,7 @@ import java.util.zip.CRC32C;
  */
 final class KafkaTraffic {
     private static final String TOPIC = "kafka";
-    private static final String GROUP = "training";
+    private static final String GROUP = "warm-up";
     private static final int NULL = -1;
     private static final int MEMBER_ID_REQUIRED = 79;
 
@@ -26,6 +31,7 @@ final class KafkaTraffic {
             Set.of((short) 3, (short) 5, (short) 6, (short) 14, (short) 15, (short) 16);
 
     private static final int RETRY_MILLIS = 20;
+    private static final int TIMEOUT_MILLIS = 120_000;
 
     /** Offsets in a record batch: the end of the length field, and the record count. */
     private static final int LENGTH_END = 12;
@@ -61,32 +67,32 @@ final class KafkaTraffic {
     private static final int AFTER_THROTTLE = 4;
     private static final int PARTITION = 4 + 2 + TOPIC.length() + 4 + 4;
 
-    private final Connection broker;
+    private final ClientConnection broker;
     private long producerId;
     private int sequence;
     private int generation;
     private String member = "";
     private long position;
 
-    private KafkaTraffic(Connection broker) {
+    private KafkaTraffic(ClientConnection broker) {
         this.broker = broker;
     }
 
     /** Runs the traffic and returns the number of records that the consumer fetched. */
-    static int exchange(int port, int messages) throws IOException {
-        try (var broker = new Connection(port)) {
+    static int exchange(Dialer dialer, int messages) throws IOException {
+        try (var broker = new ClientConnection(dialer, KafkaProtocol.LISTENER)) {
             return new KafkaTraffic(broker).run(messages);
         }
     }
 
     private int run(int messages) throws IOException {
-        succeed(Api.API_VERSIONS, new Bytes(), FIRST);
-        call(Api.METADATA, new Bytes().int32(1).text16(TOPIC).int8(1).int8(0).int8(0));
-        Bytes noTransactions = new Bytes().int16(NULL).int32(60_000);
+        succeed(Api.API_VERSIONS, new Packet(), FIRST);
+        call(Api.METADATA, new Packet().int32(1).text16(TOPIC).int8(1).int8(0).int8(0));
+        Packet noTransactions = new Packet().int16(NULL).int32(60_000);
         producerId = succeed(Api.INIT_PRODUCER_ID, noTransactions, AFTER_THROTTLE).getLong();
         join();
-        call(Api.OFFSET_FETCH, new Bytes().text16(GROUP).raw(partition()));
-        Bytes latest = new Bytes().int32(NULL).int8(0).raw(partition()).int64(-1);
+        call(Api.OFFSET_FETCH, new Packet().text16(GROUP).raw(partition()));
+        Packet latest = new Packet().int32(NULL).int8(0).raw(partition()).int64(-1);
         ByteBuffer end = succeed(Api.LIST_OFFSETS, latest, AFTER_THROTTLE + PARTITION);
         position = end.getLong(end.position() + Long.BYTES);
         int received = 0;
@@ -97,40 +103,40 @@ final class KafkaTraffic {
             }
             if (burst.messages() == 1) {
                 succeed(Api.HEARTBEAT, asMember(), AFTER_THROTTLE);
-                Bytes commit = asMember().raw(partition()).int64(position).text16("");
+                Packet commit = asMember().raw(partition()).int64(position).text16("");
                 succeed(Api.OFFSET_COMMIT, commit, AFTER_THROTTLE + PARTITION);
             }
         }
-        succeed(Api.LEAVE_GROUP, new Bytes().text16(GROUP).text16(member), AFTER_THROTTLE);
+        succeed(Api.LEAVE_GROUP, new Packet().text16(GROUP).text16(member), AFTER_THROTTLE);
         return received;
     }
 
     private void join() throws IOException {
-        succeed(Api.FIND_COORDINATOR, new Bytes().text16(GROUP).int8(0), AFTER_THROTTLE);
+        succeed(Api.FIND_COORDINATOR, new Packet().text16(GROUP).int8(0), AFTER_THROTTLE);
         ByteBuffer answer = answered(Api.JOIN_GROUP, joinRequest(), AFTER_THROTTLE);
         expect("JOIN_GROUP's first error", MEMBER_ID_REQUIRED, answer.getShort());
         joined(answer);
         joined(succeed(Api.JOIN_GROUP, joinRequest(), AFTER_THROTTLE));
-        Bytes assignment = new Bytes().int16(0).raw(partition()).int32(NULL);
-        Bytes sync = asMember().int32(1).text16(member).sized32(assignment);
+        Packet assignment = new Packet().int16(0).raw(partition()).int32(NULL);
+        Packet sync = asMember().int32(1).text16(member).sized32(assignment);
         succeed(Api.SYNC_GROUP, sync, AFTER_THROTTLE);
     }
 
-    private Bytes joinRequest() {
-        Bytes subscription = new Bytes().int16(0).int32(1).text16(TOPIC).int32(NULL);
-        Bytes request = new Bytes().text16(GROUP).int32(300_000).int32(300_000).text16(member);
+    private Packet joinRequest() {
+        Packet subscription = new Packet().int16(0).int32(1).text16(TOPIC).int32(NULL);
+        Packet request = new Packet().text16(GROUP).int32(300_000).int32(300_000).text16(member);
         return request.text16("consumer").int32(1).text16("range").sized32(subscription);
     }
 
     private void joined(ByteBuffer answer) {
         generation = answer.getInt();
-        Bytes.readText16(answer); // protocol
-        Bytes.readText16(answer); // leader
-        member = Bytes.readText16(answer);
+        Packet.readText16(answer); // protocol
+        Packet.readText16(answer); // leader
+        member = Packet.readText16(answer);
     }
 
     private void produce(Burst burst) throws IOException {
-        Bytes request = new Bytes().int16(NULL).int16(-1).int32(Connection.TIMEOUT_MILLIS);
+        Packet request = new Packet().int16(NULL).int16(-1).int32(TIMEOUT_MILLIS);
         succeed(Api.PRODUCE, request.raw(partition()).sized32(batch(burst)), PARTITION);
         sequence += burst.messages();
     }
@@ -139,23 +145,23 @@ final class KafkaTraffic {
      * Encodes a batch in format v2. Record varints are zigzag-encoded: twice the value, and 1 for
      * null.
      */
-    private Bytes batch(Burst burst) {
+    private Packet batch(Burst burst) {
         long now = System.currentTimeMillis();
-        Bytes checked = new Bytes().int16(0).int32(burst.messages() - 1).int64(now).int64(now);
+        Packet checked = new Packet().int16(0).int32(burst.messages() - 1).int64(now).int64(now);
         checked.int64(producerId).int16(0).int32(sequence).int32(burst.messages());
         for (int i = 0; i < burst.messages(); i++) {
-            Bytes record = new Bytes().int8(0).varint(0).varint(2 * i).varint(1);
+            Packet record = new Packet().int8(0).varint(0).varint(2 * i).varint(1);
             record.varint(2 * burst.payloadBytes()).raw(burst.payload()).varint(0);
             checked.varint(2 * record.size()).raw(record);
         }
         var crc = new CRC32C();
         crc.update(checked.toArray());
-        Bytes rest = new Bytes().int32(NULL).int8(2).int32((int) crc.getValue()).raw(checked);
-        return new Bytes().int64(0).sized32(rest);
+        Packet rest = new Packet().int32(NULL).int8(2).int32((int) crc.getValue()).raw(checked);
+        return new Packet().int64(0).sized32(rest);
     }
 
     private int fetch() throws IOException {
-        Bytes request = new Bytes().int32(NULL).int32(500).int32(1).int32(1 << 24).int8(0);
+        Packet request = new Packet().int32(NULL).int32(500).int32(1).int32(1 << 24).int8(0);
         request.int32(0).int32(NULL); // no fetch session
         request.raw(partition()).int32(NULL).int64(position).int64(NULL).int32(1 << 20);
         request.int32(0).text16(""); // no forgotten topics, no rack
@@ -172,20 +178,20 @@ final class KafkaTraffic {
         return records;
     }
 
-    private Bytes asMember() {
-        return new Bytes().text16(GROUP).int32(generation).text16(member);
+    private Packet asMember() {
+        return new Packet().text16(GROUP).int32(generation).text16(member);
     }
 
-    /** Encodes a topic list that contains partition 0 of the training topic. */
-    private static Bytes partition() {
-        return new Bytes().int32(1).text16(TOPIC).int32(1).int32(0);
+    /** Encodes a topic list that contains partition 0 of the topic. */
+    private static Packet partition() {
+        return new Packet().int32(1).text16(TOPIC).int32(1).int32(0);
     }
 
     /**
      * Sends a request, checks that it succeeded, and returns the response positioned after the
      * error code.
      */
-    private ByteBuffer succeed(Api api, Bytes request, int errorAt) throws IOException {
+    private ByteBuffer succeed(Api api, Packet request, int errorAt) throws IOException {
         ByteBuffer answer = answered(api, request, errorAt);
         expect(api + "'s error", 0, answer.getShort());
         return answer;
@@ -195,10 +201,10 @@ final class KafkaTraffic {
      * Sends a request and returns the response positioned at its error code. Retries while the
      * partition or coordinator is unavailable, until the timeout.
      */
-    private ByteBuffer answered(Api api, Bytes request, int errorAt) throws IOException {
+    private ByteBuffer answered(Api api, Packet request, int errorAt) throws IOException {
         for (int waited = 0; ; waited += RETRY_MILLIS) {
             ByteBuffer answer = call(api, request).position(errorAt);
-            if (!NOT_YET.contains(answer.getShort(errorAt)) || waited > Connection.TIMEOUT_MILLIS) {
+            if (!NOT_YET.contains(answer.getShort(errorAt)) || waited > TIMEOUT_MILLIS) {
                 return answer;
             }
             try {
@@ -210,9 +216,9 @@ final class KafkaTraffic {
         }
     }
 
-    private ByteBuffer call(Api api, Bytes body) throws IOException {
-        Bytes request = new Bytes().int16(api.key).int16(api.version).int32(0).text16("training");
-        broker.send(new Bytes().sized32(request.raw(body)));
+    private ByteBuffer call(Api api, Packet body) throws IOException {
+        Packet request = new Packet().int16(api.key).int16(api.version).int32(0).text16("warm-up");
+        broker.send(new Packet().sized32(request.raw(body)));
         return broker.read(broker.read(Integer.BYTES).getInt()).position(Integer.BYTES).slice();
     }
 }

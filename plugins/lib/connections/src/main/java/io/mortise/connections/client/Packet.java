@@ -1,73 +1,73 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.cli.training;
+package io.mortise.connections.client;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Builds a packet. Numbers are big-endian, as in all three protocols. */
-final class Bytes {
+/** Builds a packet. Numbers are big-endian. */
+public final class Packet {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    Bytes int8(int value) {
+    public Packet int8(int value) {
         out.write(value);
         return this;
     }
 
-    Bytes int16(int value) {
+    public Packet int16(int value) {
         return int8(value >> 8).int8(value);
     }
 
-    Bytes int32(int value) {
+    public Packet int32(int value) {
         return int16(value >> 16).int16(value);
     }
 
-    Bytes int64(long value) {
+    public Packet int64(long value) {
         return int32((int) (value >> 32)).int32((int) value);
     }
 
     /** Appends a varint: seven bits per byte, least significant first. */
-    Bytes varint(int value) {
+    public Packet varint(int value) {
         return value < 0x80 ? int8(value) : int8(value | 0x80).varint(value >>> 7);
     }
 
-    Bytes raw(byte[] bytes) {
+    public Packet raw(byte[] bytes) {
         out.writeBytes(bytes);
         return this;
     }
 
-    Bytes raw(Bytes bytes) {
+    public Packet raw(Packet bytes) {
         return raw(bytes.toArray());
     }
 
     /** Appends an ASCII string with a one-byte length prefix. */
-    Bytes text8(String text) {
+    public Packet text8(String text) {
         return int8(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Appends an ASCII string with a two-byte length prefix. */
-    Bytes text16(String text) {
+    public Packet text16(String text) {
         return int16(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Appends bytes with a four-byte length prefix. */
-    Bytes sized32(Bytes bytes) {
+    public Packet sized32(Packet bytes) {
         return int32(bytes.size()).raw(bytes);
     }
 
-    int size() {
+    public int size() {
         return out.size();
     }
 
-    byte[] toArray() {
+    public byte[] toArray() {
         return out.toByteArray();
     }
 
     /**
      * Reads a string in the format of {@link #text16}. A Kafka null string is returned as empty.
      */
-    static String readText16(ByteBuffer from) {
+    public static String readText16(ByteBuffer from) {
         byte[] text = new byte[Math.max(0, from.getShort())];
         from.get(text);
         return new String(text, StandardCharsets.UTF_8);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.cluster.ratis.LeaderClasses;
 import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.listener.InProcessDialer;
@@ -81,14 +82,18 @@ final class WarmUp implements AutoCloseable {
         try {
             member.files().deleteTree(DIRECTORY);
             plugins.preload(() -> !isCancelled());
-            if (withBroker && plugins.canLend() && await(mayBegin) && !member.memory().isFull()) {
+            if (withBroker && await(mayBegin) && !member.memory().isFull()) {
                 long startNanos = member.environment().clock().nanoTime();
-                runScratchBroker();
+                LeaderClasses.load();
+                if (plugins.canLend()) {
+                    runScratchBroker();
+                }
                 long nanos = member.environment().clock().nanoTime() - startNanos;
                 LOG.info("The warm-up has ended after {} ms", TimeUnit.NANOSECONDS.toMillis(nanos));
             }
         } catch (IOException
                 | InterruptedException
+                | ClassNotFoundException
                 | ConfigException
                 | RuntimeException
                 | LinkageError failed) {

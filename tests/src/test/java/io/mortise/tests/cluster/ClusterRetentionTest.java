@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -136,6 +137,41 @@ class ClusterRetentionTest {
             }
         }
         awaitSmallerThan(8 * MEGABYTE);
+    }
+
+    @Test
+    void everyReplicaFreesExpiredRecordsOfTheActiveSegment() throws Exception {
+        cluster.createTopic(
+                "slow",
+                Map.of(
+                        "segment.bytes", Integer.toString(64 * MEGABYTE),
+                        "segment.ms", "1000",
+                        "retention.ms", "3600000"));
+        long expired = System.currentTimeMillis() - Duration.ofHours(2).toMillis();
+        try (var producer = cluster.producer(Map.of());
+                var _ =
+                        cluster.partition("slow")
+                                .hold(
+                                        0,
+                                        RetentionHold.Policy.PIN,
+                                        (_, _, _) -> CompletableFuture.completedFuture(null))) {
+            String value = "x".repeat(MEGABYTE / 4);
+            for (int i = 0; i < 48; i++) {
+                producer.send(new ProducerRecord<>("slow", 0, expired, null, value)).get();
+            }
+            producer.send(new ProducerRecord<>("slow", "recent")).get();
+            for (int node : EmbeddedCluster.NODES) {
+                Await.until(
+                        "all records on node " + node,
+                        () -> cluster.bytes(node, "logs/segment/extents") > 11 * MEGABYTE);
+            }
+        }
+        awaitSmallerThan(8 * MEGABYTE);
+        cluster.produce("slow", List.of("next"));
+
+        cluster.failOver();
+
+        assertThat(cluster.read("slow")).containsExactly("48=recent", "49=next");
     }
 
     @Test

@@ -94,6 +94,7 @@ final class LogMaintenance implements Registration {
                 if (!follows) {
                     log.trimming().retain(now); // only the leader knows the holds
                 }
+                log.trimming().shrinkActiveExtent();
             } catch (RuntimeException e) {
                 LOG.error(
                         "Cannot apply retention to {}; retrying at the next retention check",

@@ -13,6 +13,9 @@ import java.util.List;
 
 /** Finds the batches within an extent that a log need not keep. Reads the log, so it may block. */
 final class ExtentShrinking {
+    /** The fewest bytes for which retention rewrites the active extent of a log. */
+    static final int MIN_FREED_BYTES = 1 << 20;
+
     private static final int READ_BYTES = 1 << 20;
 
     /** An extent is rewritten only if this frees at least a quarter of the bytes that it copies. */
@@ -55,8 +58,11 @@ final class ExtentShrinking {
         return next;
     }
 
-    /** Returns the deleted batches that the first extent still stores, or null if they are few. */
-    static @Nullable Range deletedPrefix(LogStorage storage) throws IOException {
+    /**
+     * Returns the deleted batches that the first extent still stores, or null if they are few in
+     * relation to the others or have fewer than {@code minBytes}.
+     */
+    static @Nullable Range deletedPrefix(LogStorage storage, long minBytes) throws IOException {
         long start = storage.startOffset();
         List<LogExtent> extents = storage.extents();
         LogExtent first = extents.isEmpty() ? null : extents.getFirst();
@@ -64,7 +70,8 @@ final class ExtentShrinking {
             return null;
         }
         long keptBytes = bytes(storage, start, first.endOffset());
-        if ((first.sizeBytes() - keptBytes) * MAX_COPIED_PER_FREED_BYTE < keptBytes) {
+        long freedBytes = first.sizeBytes() - keptBytes;
+        if (freedBytes < minBytes || freedBytes * MAX_COPIED_PER_FREED_BYTE < keptBytes) {
             return null;
         }
         // The start offset can be in the middle of a batch.

@@ -52,6 +52,7 @@ public final class LogTrimming {
     private final LogId id;
     private final PartitionContext context;
     private final OverdueRecords overdue = new OverdueRecords();
+    private final ActiveExtentWatch activeExtent = new ActiveExtentWatch();
     private final AtomicBoolean deletionScheduled = new AtomicBoolean();
 
     /** The highest start offset in the entries that a replica has applied since it was opened. */
@@ -420,14 +421,45 @@ public final class LogTrimming {
         if (wanted > start) {
             expireBelow(wanted, _ -> {});
         }
-        if (dropDeletedPrefix(open) && wanted == start) {
+        if (dropDeletedPrefix(open, 0) && wanted == start) {
             shrunk = input;
         }
     }
 
+    /**
+     * Rewrites an active extent that fills slowly without the batches that retention has deleted.
+     * The rewrite closes the extent, so it copies no batch twice. It changes no readable record, so
+     * each replica decides on it alone, at its retention check. May block.
+     */
+    public void shrinkActiveExtent() {
+        LogStorage open = log.storage();
+        PartitionSettings settings = log.info().settings();
+        if (open == null || !log.isOpen() || !settings.delete() || settings.retentionMillis() < 0) {
+            return;
+        }
+        long start = open.startOffset();
+        long nowNanos = context.clock().nanoTime();
+        if (!activeExtent.isDue(open.extents(), start, settings.segmentMillis(), nowNanos)) {
+            return;
+        }
+        try {
+            if (dropDeletedPrefix(open, ExtentShrinking.MIN_FREED_BYTES)) {
+                activeExtent.examined(start);
+            }
+        } catch (IOException | RuntimeException e) {
+            activeExtent.examined(start);
+            if (log.isOpen()) {
+                LOG.warn(
+                        "Cannot free the deleted records of {}; retrying when more are deleted",
+                        log,
+                        e);
+            }
+        }
+    }
+
     /** Returns false if a backup or a copy for another node prevents the rewrite for now. */
-    private boolean dropDeletedPrefix(LogStorage open) throws IOException {
-        ExtentShrinking.Range deleted = ExtentShrinking.deletedPrefix(open);
+    private boolean dropDeletedPrefix(LogStorage open, long minBytes) throws IOException {
+        ExtentShrinking.Range deleted = ExtentShrinking.deletedPrefix(open, minBytes);
         if (deleted == null) {
             return true;
         }

@@ -90,7 +90,7 @@ final class RuleMatcher {
                 others.add(
                         new Pattern(
                                 rule.host(),
-                                HostRange.parse(rule.host()),
+                                rule.host().equals(ANY) ? null : HostRange.parse(rule.host()),
                                 rule.patternType(),
                                 rule.pattern(),
                                 regex(rule),

@@ -145,13 +145,18 @@ final class TopicPrefixRules {
 
     private static boolean concerns(
             AccessRule rule, Principal principal, List<String> groups, String host) {
-        HostRange hosts = HostRange.parse(rule.host());
         return rule.resourceType() == ResourceType.TOPIC
                 && rule.tenant().equals(principal.tenant())
                 && RulePrincipals.appliesTo(rule, principal, groups)
-                && (rule.host().equals(ANY)
-                        || rule.host().equals(host)
-                        || (hosts != null && hosts.contains(host)));
+                && coversHost(rule.host(), host);
+    }
+
+    private static boolean coversHost(String pattern, String host) {
+        if (pattern.equals(ANY) || pattern.equals(host)) {
+            return true;
+        }
+        HostRange hosts = HostRange.parse(pattern);
+        return hosts != null && hosts.contains(host);
     }
 
     private static boolean matchesAll(AccessRule rule, String prefix) {

@@ -22,9 +22,15 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Compares the access decisions of every path with {@link ReferenceModel}. It fails if a denied
@@ -45,28 +51,34 @@ class AccessModelTest {
     /** Tenants are not deleted, so this bounds the topics and threads of one broker. */
     private static final int SEEDS_PER_BROKER = 20;
 
+    /** Each seed has its own tenant, so one can run while others wait for the broker. */
+    private static final int CONCURRENT_SEEDS = 4;
+
     private static final int REPORTED_SEEDS = 5;
     private static final int REPORTED_DIFFERENCES = 20;
 
+    private record Outcome(Scenario scenario, Findings findings) {}
+
     private final List<String> failures = new ArrayList<>();
-    private final Findings findings = new Findings();
+
+    /** The number of comparisons for each path and decision, in all seeds. */
+    private final Map<String, Map<Verdict.Decision, Integer>> checks = new TreeMap<>();
 
     @Test
     void everyPathDecidesAsTheModel(@TempDir Path folder) throws Exception {
         long first = Seeds.choose(AccessModelTest.class, FIRST_SEED);
         long end = first + SEEDS;
         for (long next = first; next < end; next += SEEDS_PER_BROKER) {
-            try (EmbeddedBroker broker = start(folder.resolve("from-" + next));
-                    HttpClient http = HttpClient.newHttpClient()) {
-                for (long seed = next; seed < Math.min(end, next + SEEDS_PER_BROKER); seed++) {
-                    report(ScenarioRun.play(broker, http, seed, findings));
-                }
-            }
+            long to = Math.min(end, next + SEEDS_PER_BROKER);
+            playOnNewBroker(folder.resolve("from-" + next), next, to);
+            System.out.printf(
+                    "Played %d of %d seeds, %d with differences%n",
+                    to - first, SEEDS, failures.size());
         }
-        System.out.println("Comparisons: " + findings.checks());
+        System.out.println("Comparisons: " + checks);
         assertNoFailures();
         if (first == FIRST_SEED && SEEDS >= DEFAULT_SEEDS) {
-            assertThat(findings.checks())
+            assertThat(checks)
                     .allSatisfy(
                             (path, counts) ->
                                     assertThat(counts)
@@ -76,8 +88,40 @@ class AccessModelTest {
         }
     }
 
-    private void report(Scenario scenario) {
-        List<String> differences = findings.takeDifferences();
+    private void playOnNewBroker(Path data, long from, long to) throws Exception {
+        try (EmbeddedBroker broker = start(data);
+                HttpClient http = HttpClient.newHttpClient();
+                ExecutorService players = Executors.newFixedThreadPool(CONCURRENT_SEEDS)) {
+            List<Future<Outcome>> outcomes =
+                    LongStream.range(from, to)
+                            .mapToObj(seed -> players.submit(() -> play(broker, http, seed)))
+                            .toList();
+            try {
+                for (Future<Outcome> outcome : outcomes) {
+                    report(outcome.get());
+                }
+            } finally {
+                outcomes.forEach(it -> it.cancel(false));
+            }
+        }
+    }
+
+    private static Outcome play(EmbeddedBroker broker, HttpClient http, long seed)
+            throws Exception {
+        var findings = new Findings();
+        return new Outcome(ScenarioRun.play(broker, http, seed, findings), findings);
+    }
+
+    private void count(String path, Map<Verdict.Decision, Integer> counts) {
+        Map<Verdict.Decision, Integer> total =
+                checks.computeIfAbsent(path, _ -> new EnumMap<>(Verdict.Decision.class));
+        counts.forEach((decision, count) -> total.merge(decision, count, Integer::sum));
+    }
+
+    private void report(Outcome outcome) {
+        outcome.findings().checks().forEach(this::count);
+        Scenario scenario = outcome.scenario();
+        List<String> differences = outcome.findings().differences();
         if (!differences.isEmpty()) {
             failures.add(
                     "%d differences from the model. Repeat them with --seed=%d%n%s%nUsers:%n%s%nRules:%n%s%n"

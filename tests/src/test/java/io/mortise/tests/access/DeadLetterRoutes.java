@@ -138,9 +138,15 @@ final class DeadLetterRoutes {
                 stage.owner().publish("amq.topic", Names.amqpKey(source), message.mark());
             }
         }
-        // Allowed dead letters are awaited. This pause gives denied ones the time to arrive.
+        // The allowed dead letters show that the broker has caught up, however busy it is. The
+        // pause then gives denied ones more time to arrive.
+        read(routes.stream().filter(it -> it.verdict().isRequired()).toList(), messages);
         Thread.sleep(FORWARDING_TIME);
-        for (Route route : routes) {
+        read(routes, messages);
+    }
+
+    private void read(List<Route> selected, Map<String, Message> messages) throws Exception {
+        for (Route route : selected) {
             stage.probes()
                     .read(
                             PATH,

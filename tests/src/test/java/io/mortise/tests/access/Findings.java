@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Compares what the broker did with the model's verdicts, and collects the differences. */
+/**
+ * Compares what the broker did in one scenario with the model's verdicts, and collects the
+ * differences. Not thread-safe.
+ */
 final class Findings {
     private final List<String> differences = new ArrayList<>();
     private final Map<String, Map<Verdict.Decision, Integer>> checks = new TreeMap<>();
@@ -34,11 +37,8 @@ final class Findings {
         return !differences.isEmpty();
     }
 
-    /** Returns the differences that were found since the last call. */
-    List<String> takeDifferences() {
-        List<String> taken = List.copyOf(differences);
-        differences.clear();
-        return taken;
+    List<String> differences() {
+        return List.copyOf(differences);
     }
 
     /** Returns the number of comparisons for each path and decision. */

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -72,7 +75,7 @@ class AccessModelTest {
             long to = Math.min(end, next + SEEDS_PER_BROKER);
             playOnNewBroker(folder.resolve("from-" + next), next, to);
             System.out.printf(
-                    "Played %d of %d seeds, %d with differences%n",
+                    "Played %d of %d seeds, of which %d failed%n",
                     to - first, SEEDS, failures.size());
         }
         System.out.println("Comparisons: " + checks);
@@ -98,7 +101,7 @@ class AccessModelTest {
                             .toList();
             try {
                 for (Future<Outcome> outcome : outcomes) {
-                    report(outcome.get());
+                    collect(outcome);
                 }
             } finally {
                 outcomes.forEach(it -> it.cancel(false));
@@ -110,6 +113,20 @@ class AccessModelTest {
             throws Exception {
         var findings = new Findings();
         return new Outcome(ScenarioRun.play(broker, http, seed, findings), findings);
+    }
+
+    /** Reports a seed that could not be played like one with differences, so that others follow. */
+    private void collect(Future<Outcome> outcome) throws InterruptedException {
+        try {
+            report(outcome.get());
+        } catch (ExecutionException e) {
+            var trace = new StringWriter();
+            e.printStackTrace(new PrintWriter(trace));
+            failures.add(trace.toString());
+        }
+        if (failures.size() == REPORTED_SEEDS) {
+            assertNoFailures();
+        }
     }
 
     private void count(String path, Map<Verdict.Decision, Integer> counts) {
@@ -134,9 +151,6 @@ class AccessModelTest {
                                                     .toList()),
                                     lines(scenario.users()),
                                     lines(scenario.rules())));
-        }
-        if (failures.size() == REPORTED_SEEDS) {
-            assertNoFailures();
         }
     }
 

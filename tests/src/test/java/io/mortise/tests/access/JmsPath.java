@@ -75,10 +75,20 @@ final class JmsPath implements AccessPath {
         }
     }
 
+    /**
+     * Returns the marks that have arrived. The broker closes a subscriber that loses its right, as
+     * at the first copy in the topic of an exchange. It then sees no more, like a refused one.
+     */
     private static Set<String> drain(JMSConsumer consumer) {
         Set<String> marks = new HashSet<>();
-        for (jakarta.jms.Message it; (it = consumer.receiveNoWait()) != null; ) {
-            marks.addAll(marksIn(it));
+        try {
+            for (jakarta.jms.Message it; (it = consumer.receiveNoWait()) != null; ) {
+                marks.addAll(marksIn(it));
+            }
+        } catch (JMSRuntimeException e) {
+            if (!isRefusal(e)) {
+                throw e;
+            }
         }
         return marks;
     }
@@ -139,11 +149,16 @@ final class JmsPath implements AccessPath {
         try {
             return Optional.of(request.call());
         } catch (JMSException | JMSRuntimeException e) {
-            if (String.valueOf(e.getMessage()).contains("amqp:unauthorized-access")) {
+            if (isRefusal(e)) {
                 return Optional.empty();
             }
             throw e;
         }
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("amqp:unauthorized-access")
+                || (failure.getCause() != null && isRefusal(failure.getCause()));
     }
 
     @Override

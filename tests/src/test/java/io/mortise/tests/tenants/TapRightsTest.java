@@ -146,6 +146,30 @@ class TapRightsTest extends TenantFixture {
     }
 
     @Test
+    void aDeniedExchangeClosesOnlyItsOwnAddressesInTheTopicOfTransientExchanges() throws Exception {
+        try (Connection owner = tenant("club").amqp(broker)) {
+            Channel channel = declareSources(owner);
+            Account bob = subscriber("club");
+            rule(bob, "--deny --resource exchange --operation read hr");
+            String key = "amq%2Etransient.chat.#";
+            try (Connection reader = bob.amqp(broker)) {
+                rule(bob, "--operation read --type filter amq.transient/chat");
+                assertRefused(reader, key);
+
+                rule(bob, "--operation read *");
+                assertRefused(reader, "amq%2Etransient.#");
+                assertRefused(reader, "amq%2Etransient.hr.#");
+                bind(reader, key);
+                publishToSources(channel);
+                assertThat(drain(reader, "own")).containsExactly("to the transient exchange");
+
+                rule(bob, "--deny --resource exchange --operation read chat");
+                assertRefused(reader, "amq%2Etransient.chat.*");
+            }
+        }
+    }
+
+    @Test
     void aTapObeysTheTopicPermissionOfItsExchange() throws Exception {
         Account root = new Account("root", "default").create(broker, "administrator");
         Account ann = new Account("ann", "default").create(broker, "none");

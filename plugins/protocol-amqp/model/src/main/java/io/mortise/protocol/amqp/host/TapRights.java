@@ -71,7 +71,11 @@ public final class TapRights {
         String address = Addresses.shared(words);
         Origin owner = ownerOf(address);
         boolean wildcards = words.stream().anyMatch(TapRights::isWildcard);
-        return owner == null || mayRead(owner, wildcards ? topic : address);
+        return owner == null
+                || mayRead(owner, wildcards ? topic : address)
+                || (wildcards
+                        && topic.equals(Addresses.TRANSIENT_TOPIC)
+                        && mayReadTransientExchange(owner, Addresses.shared(words.subList(0, 2))));
     }
 
     /** Returns a test for the borrowed messages of a queue that the user may receive. */
@@ -90,6 +94,21 @@ public final class TapRights {
                                 type,
                                 topic,
                                 TopicDenials::coversAllTopics));
+    }
+
+    /**
+     * Returns true if the right to the topic of all transient exchanges covers one of them. The
+     * denial of any exchange closes that topic as a whole, but not the addresses of the others.
+     *
+     * @param address the address below which the exchange's messages are stored
+     */
+    private boolean mayReadTransientExchange(Origin owner, String address) {
+        String topic = Addresses.TRANSIENT_TOPIC;
+        return !isDenied(ResourceType.EXCHANGE, owner.exchange())
+                && !isDenied(ResourceType.TOPIC, topic)
+                && allowed(ResourceType.TOPIC, address)
+                && security.granted(
+                        user, host, Operation.READ, ResourceType.TOPIC, topic, _ -> true);
     }
 
     /** Returns true if the user may read the owner's messages, which are stored at the address. */

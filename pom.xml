@@ -100,6 +100,8 @@
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <micrometer.version>1.17.2</micrometer.version>
+        <!-- The version that micrometer-registry-prometheus depends on. -->
+        <prometheus-formats.version>1.7.0</prometheus-formats.version>
         <picocli.version>4.7.7</picocli.version>
         <kafka.version>4.3.1</kafka.version>
         <yammer-metrics.version>2.2.0</yammer-metrics.version>
@@ -726,6 +728,18 @@
                 <groupId>io.micrometer</groupId>
                 <artifactId>micrometer-registry-prometheus</artifactId>
                 <version>${micrometer.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <!-- The Protobuf format, which the broker does not serve. -->
+                        <groupId>io.prometheus</groupId>
+                        <artifactId>prometheus-metrics-exposition-formats</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>io.prometheus</groupId>
+                <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+                <version>${prometheus-formats.version}</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

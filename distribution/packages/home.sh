@@ -60,9 +60,8 @@ install_runtime() { # TO
 
 # Keeps the native libraries for Linux on x86_64 and aarch64. On any other processor, every library is kept.
 strip_natives() { # FOLDER
-    case "$(uname -m)" in
-        x86_64 | aarch64) quietly "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$here/StripNatives.java" "$1" ;;
-    esac
+    quietly "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$root/distribution/target/mortise-$version/lib/cli/*" \
+        io.mortise.cli.assembly.StripNatives "$1"
 }
 
 set_times() { # FOLDER

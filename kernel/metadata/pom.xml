@@ -39,4 +39,14 @@
             <artifactId>jackson-dataformat-yaml</artifactId>
         </dependency>
     </dependencies>
+
+    <build>
+        <resources>
+            <resource>
+                <!-- An embedded broker, too, must know the features that it lacks. -->
+                <directory>../../distribution/src/main/features</directory>
+                <targetPath>io/mortise/kernel/config</targetPath>
+            </resource>
+        </resources>
+    </build>
 </project>

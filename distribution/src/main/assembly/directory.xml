@@ -70,6 +70,10 @@
             <outputDirectory>conf</outputDirectory>
         </fileSet>
         <fileSet>
+            <directory>src/main/features</directory>
+            <outputDirectory>lib</outputDirectory>
+        </fileSet>
+        <fileSet>
             <directory>src/main/licenses</directory>
             <outputDirectory>licenses</outputDirectory>
         </fileSet>

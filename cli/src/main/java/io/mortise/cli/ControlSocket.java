@@ -94,7 +94,10 @@ final class ControlSocket implements AdminApi {
         int status = Integer.parseInt(head.split(" ", 3)[1]);
         JsonNode body = ControlClient.MAPPER.readTree(response, end, response.length - end);
         if (status / 100 != 2) {
-            throw new ApiException(status, body.path("message").asText("status " + status));
+            throw new ApiException(
+                    status,
+                    body.path("reason").asText(),
+                    body.path("message").asText("status " + status));
         }
         return body;
     }

@@ -57,6 +57,7 @@ public final class Main {
         COMMANDS.put("export", ManifestCommands.ExportCommand.class);
         COMMANDS.put("diff", ManifestCommands.DiffCommand.class);
         COMMANDS.put("apply", ManifestCommands.ApplyCommand.class);
+        COMMANDS.put("assemble", AssembleCommand.class);
         COMMANDS.put("train", TrainCommand.class);
     }
 

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
+import java.util.List;
 
 /** The {@code status} command, which shows the broker's health and listeners. */
 @Command(name = "status", description = "Shows whether the broker serves, and where.")
@@ -53,6 +54,11 @@ final class StatusCommand extends BrokerCommand {
                             + (alarm.isEmpty() ? "" : " [" + alarm + "]"));
         }
         out.println("version   " + text(cluster, "version"));
+        if (cluster.has("features")) { // Absent before 0.9.0.
+            List<String> features =
+                    cluster.path("features").valueStream().map(JsonNode::asText).toList();
+            out.println("features  " + (features.isEmpty() ? "none" : String.join(", ", features)));
+        }
         out.println("cluster   " + text(cluster, "clusterId"));
         out.println("node      " + text(cluster.path("node"), "id"));
         out.println("topics    " + text(cluster, "topics"));

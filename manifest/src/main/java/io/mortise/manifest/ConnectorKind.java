@@ -71,10 +71,22 @@ final class ConnectorKind implements Kind {
         return resource.name();
     }
 
+    /** Returns the connectors by name. A broker without their feature has none. */
+    private static Map<String, JsonNode> all(TenantApi api) {
+        try {
+            return api.list("connectors", "name");
+        } catch (ApiException refused) {
+            if (!refused.reason().equals("UNSUPPORTED")) {
+                throw refused;
+            }
+            return Map.of();
+        }
+    }
+
     @Override
     public void plan(Planner planner) {
         TenantApi api = planner.api();
-        Map<String, JsonNode> all = api.list("connectors", "name");
+        Map<String, JsonNode> all = all(api);
         for (Resource connector : planner.declared(this)) {
             JsonNode current = all.get(connector.name());
             if (current != null && !belongsTo(api, current)) {
@@ -236,7 +248,7 @@ final class ConnectorKind implements Kind {
     @Override
     public List<ObjectNode> export(TenantApi api, String prefix) {
         SecretNames secrets = secretNames(api);
-        return api.list("connectors", "name").values().stream()
+        return all(api).values().stream()
                 .filter(row -> belongsTo(api, row) && row.path("name").asText().startsWith(prefix))
                 .map(row -> exported(api, row, secrets))
                 .toList();
@@ -246,7 +258,7 @@ final class ConnectorKind implements Kind {
     private static SecretNames secretNames(TenantApi api) {
         return new SecretNames(
                 "MORTISE_SECRET",
-                api.list("connectors", "name").values().stream()
+                all(api).values().stream()
                         .flatMap(row -> secretSettings(row).stream().map(it -> secretKey(row, it)))
                         .toList());
     }

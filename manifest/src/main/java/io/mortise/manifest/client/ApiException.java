@@ -10,6 +10,7 @@ public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int status;
+    private final String reason;
 
     /**
      * Creates the exception.
@@ -17,8 +18,19 @@ public final class ApiException extends RuntimeException {
      * @param status the HTTP status, or {@link #NO_RESPONSE}
      */
     public ApiException(int status, String message) {
+        this(status, "", message);
+    }
+
+    /** Creates the exception for a refusal that names its reason, such as {@code UNSUPPORTED}. */
+    public ApiException(int status, String reason, String message) {
         super(message);
         this.status = status;
+        this.reason = reason;
+    }
+
+    /** Returns the reason that the broker has named, or an empty string. */
+    public String reason() {
+        return reason;
     }
 
     /** Returns the HTTP status, or {@link #NO_RESPONSE}. */

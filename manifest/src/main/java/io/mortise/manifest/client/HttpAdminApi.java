@@ -216,6 +216,7 @@ public final class HttpAdminApi implements AdminApi, AutoCloseable {
         }
         throw new ApiException(
                 status,
+                body == null ? "" : body.path("reason").asText(),
                 body != null && body.hasNonNull("message")
                         ? body.path("message").asText()
                         : "%s answered with status %d, but not as Mortise's HTTP API does"

@@ -39,6 +39,7 @@ class EdgeGuideTest {
     private enum Step {
         START_CLOUD,
         CREATE_TOPICS,
+        ASSEMBLE_EDGE,
         START_EDGE,
         CONNECT,
         DEVICE,
@@ -58,6 +59,7 @@ class EdgeGuideTest {
         String page =
                 Files.readString(PAGE)
                         .replaceAll("\\w+\\.example\\.com", "localhost")
+                        .replace("../edge", edge.toString())
                         .replace("0.0.0.0", "127.0.0.1")
                         .replaceAll("\\b9094\\b", Integer.toString(FreePorts.next()))
                         .replaceAll("\\b8883\\b", Integer.toString(FreePorts.next()))
@@ -65,6 +67,11 @@ class EdgeGuideTest {
         blocks = BLOCK.matcher(page).results().map(it -> it.group(1)).toList();
         assertThat(blocks).hasSameSizeAs(Step.values());
 
+        shell(
+                        cloud,
+                        "cp -r '%1$s'/{bin,conf} . && ln -s '%1$s'/{lib,plugins,connectors} ."
+                                .formatted(BrokerProcess.distribution()))
+                .succeeds();
         ChildProcess cloudBroker =
                 start(
                         cloud,
@@ -75,11 +82,11 @@ class EdgeGuideTest {
                         "amqp-prometheus",
                         "rocketmq",
                         "rocketmq-grpc");
-        edgeBroker = start(edge, Step.START_EDGE);
         cloudBroker.await(READY);
+        shell(cloud, block(Step.ASSEMBLE_EDGE)).succeeds();
+        edgeBroker = start(edge, Step.START_EDGE);
         shell(cloud, block(Step.CREATE_TOPICS)).succeeds();
         edgeBroker.await(READY);
-        Files.copy(cloud.resolve("conf/cloud.crt"), edge.resolve("conf/cloud.crt"));
         shell(edge, block(Step.CONNECT)).succeeds();
     }
 
@@ -139,13 +146,8 @@ class EdgeGuideTest {
         return block(step).lines().findFirst().orElseThrow() + "\n";
     }
 
-    /** Unpacks and starts a broker, without the listeners that would take their standard ports. */
+    /** Starts a broker, without the listeners that would take their standard ports. */
     private ChildProcess start(Path home, Step step, String... unusedListeners) throws Exception {
-        shell(
-                        home,
-                        "cp -r '%1$s'/{bin,conf} . && ln -s '%1$s'/{lib,plugins,connectors} ."
-                                .formatted(BrokerProcess.distribution()))
-                .succeeds();
         var listeners =
                 new StringBuilder("listeners:\n  admin: {port: " + FreePorts.next() + "}\n");
         for (String name : unusedListeners) {

@@ -85,8 +85,7 @@ class OptionalModulesTest {
             broker.installFrom(minimal);
             assertThatThrownBy(broker::start)
                     .hasMessageContaining(
-                            "has connectors, but the artifact"
-                                    + " io.mortise:mortise-kernel-connectors");
+                            "has connectors, but the feature 'connectors' is not installed");
         }
     }
 
@@ -129,8 +128,7 @@ class OptionalModulesTest {
                 new BrokerProcess(minimal, folder, "remoteStorage: {store: directory}\n")) {
             assertThatThrownBy(broker::start)
                     .hasMessageContaining(
-                            "uses an object store, but the artifact"
-                                    + " io.mortise:mortise-kernel-remote");
+                            "uses an object store, but the feature 'remote' is not installed");
         }
     }
 }

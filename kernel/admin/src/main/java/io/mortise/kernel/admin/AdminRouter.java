@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -287,11 +288,24 @@ public final class AdminRouter implements Administration {
             }
             known |= variables != null;
         }
+        requireFeature(request.path());
         throw new RefusedException(
                 Reason.UNKNOWN_RESOURCE,
                 known
                         ? request.path() + " does not support " + request.method()
                         : "there is nothing at " + request.path());
+    }
+
+    /** Refuses a path that an absent feature would serve. */
+    private static void requireFeature(String path) {
+        Features features = Features.installed();
+        String absent =
+                path.startsWith(ROOT)
+                        ? features.absentForRoute(path.substring(ROOT.length()))
+                        : null;
+        if (absent != null) {
+            throw new RefusedException(Reason.UNSUPPORTED, features.absence(absent));
+        }
     }
 
     /** Returns the variables of a path, or null if it does not match the pattern. */

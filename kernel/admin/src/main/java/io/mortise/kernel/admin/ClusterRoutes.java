@@ -8,6 +8,7 @@ import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.ClusterStatus;
 import io.mortise.kernel.cluster.JournalGroups;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.broker.Broker;
@@ -108,6 +109,7 @@ public final class ClusterRoutes {
             @Nullable ClusterNode member) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("version", version);
+        row.put("features", Features.installed().present());
         row.put("clusterId", clusterId);
         row.put("node", self);
         row.put("nodes", nodes);

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
+import io.mortise.kernel.config.Features;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
@@ -29,7 +32,10 @@ public interface AppendService extends NodeService {
                         AppendStream.Append append,
                         Consumer<List<AppendStream.Result>> done,
                         Runnable retry) {
-                    throw NodeServices.missing("a plugin appends on a broker node", "ingest");
+                    throw new RefusedException(
+                            Reason.INVALID_CONFIG,
+                            "a plugin appends on a broker node, but "
+                                    + Features.installed().absence(Features.INGEST));
                 }
             };
 

@@ -2,14 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
-import io.mortise.kernel.config.BrokerConfig;
-import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.plugin.PluginKind;
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +20,7 @@ import java.util.stream.Collectors;
 public final class NodeServices {
     private final List<NodeService> services =
             ServiceLoader.load(NodeService.class, NodeService.class.getClassLoader()).stream()
+                    .filter(it -> !Features.installed().excludes(it.type()))
                     .map(ServiceLoader.Provider::get)
                     .sorted(Comparator.comparingInt(NodeService::order))
                     .toList();
@@ -43,32 +41,17 @@ public final class NodeServices {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Refuses settings and data that need an absent module. */
-    public void requireModules(BrokerConfig config, MetadataImage image) {
-        if (!pluginKinds().contains(PluginKind.CONNECTOR) && !image.connectors().isEmpty()) {
-            throw missing("this broker has connectors", "connectors");
+    /** Refuses stored data that needs an absent feature. */
+    public static void requireFeatures(MetadataImage image) {
+        Features features = Features.installed();
+        if (!image.connectors().isEmpty()) {
+            features.require(Features.CONNECTORS, "this broker has connectors");
         }
-        if (find(RemoteService.class) == null
-                && (config.remoteStorage().store() != null
-                        || image.topics().values().stream()
-                                .anyMatch(TopicEntry::hasRemoteRecords))) {
-            throw missing("this broker uses an object store", "remote");
+        if (!JournalGroup.present(image).isEmpty()) {
+            features.require(Features.JOURNAL, "this broker uses journal groups");
         }
-        ClusterConfig cluster = config.cluster();
-        if (find(JournalRole.class) == null
-                && ((cluster != null && cluster.journal() != null)
-                        || !JournalGroup.present(image).isEmpty())) {
-            throw missing("this broker uses journal groups", "journal");
+        if (image.topics().values().stream().anyMatch(TopicEntry::hasRemoteRecords)) {
+            features.require(Features.REMOTE, "this broker has records in an object store");
         }
-    }
-
-    /** Returns the refusal of a use that needs an absent module. */
-    public static RefusedException missing(String use, String module) {
-        return new RefusedException(Reason.INVALID_CONFIG, use + ", but " + absence(module));
-    }
-
-    /** Describes an absent module. */
-    public static String absence(String module) {
-        return "the artifact io.mortise:mortise-kernel-" + module + " is not on the class path";
     }
 }

@@ -2152,6 +2152,7 @@ paths:
                 required: [version, clusterId, node, nodes, metadata, topics, users, rules, connectors]
                 properties:
                   version: {type: string}
+                  features: {type: array, items: {type: string}, description: The optional features that this node has. Earlier releases omit it.}
                   clusterId: {type: string}
                   node: {$ref: '#/components/schemas/Node'}
                   nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}

@@ -52,6 +52,7 @@ import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.Closings;
 import io.mortise.kernel.node.NodeService;
+import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginHost;
@@ -170,7 +171,7 @@ final class ActiveServices {
 
     /** Starts the components in order. Returns before stored sessions and queues are replayed. */
     void start() throws IOException, InterruptedException {
-        node.core().services().requireModules(options.config(), metadata.image());
+        NodeServices.requireFeatures(metadata.image());
         openSecurity();
         // Set only now, so that users.yaml is imported even if the heap is nearly full.
         metadata.limitBy(

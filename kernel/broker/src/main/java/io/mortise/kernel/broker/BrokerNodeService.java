@@ -18,6 +18,7 @@ import io.mortise.kernel.cluster.Heartbeats.ActiveHeartbeat;
 import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
 import io.mortise.kernel.cluster.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.publish.TopicRoutes;
 import io.mortise.kernel.link.NodeStream;
@@ -28,7 +29,6 @@ import io.mortise.kernel.listener.DedicatedLoop;
 import io.mortise.kernel.metadata.MetadataFeed;
 import io.mortise.kernel.mirror.MirrorSource;
 import io.mortise.kernel.node.NodeCore;
-import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -294,7 +294,7 @@ final class BrokerNodeService implements AutoCloseable {
             QuotaLedger.serve(next, quotas);
             next.refuse(
                     Op.STORE_STATE,
-                    new Refusal(Reason.UNSUPPORTED, NodeServices.absence("ingest")));
+                    new Refusal(Reason.UNSUPPORTED, Features.installed().absence(Features.INGEST)));
             node.services().all().forEach(it -> it.serve(lease.id(), next, mirrors::flush));
         }
 

@@ -8,6 +8,7 @@ import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.listener.InProcessDialer;
 import io.mortise.kernel.plugin.PluginHost;
@@ -408,16 +409,19 @@ public final class EmbeddedBroker implements AutoCloseable {
          *     or if {@code force} is false
          */
         public String recover(boolean force) throws IOException, InterruptedException {
+            Features.installed().require(Features.CLUSTER, "a recovery reads the Raft log");
             return ClusterRecovery.run(options(), force);
         }
 
         private BrokerOptions options() {
             try {
+                BrokerConfig chosen = config == null ? BrokerConfig.defaults() : config;
+                Features.installed().requireFor(chosen);
                 return new BrokerOptions(
                         data,
                         new RelativePaths(home, installation),
                         keys == null ? home.resolve("conf/keys") : keys,
-                        config == null ? BrokerConfig.defaults() : config,
+                        chosen,
                         conf,
                         users,
                         bundles,

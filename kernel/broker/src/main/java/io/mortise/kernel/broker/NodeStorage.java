@@ -3,6 +3,7 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
@@ -76,7 +77,6 @@ final class NodeStorage {
         this.directory = directory;
         ConfiguredNames.check(options.config(), plugins.descriptors()).forEach(LOG::warn);
         requireStorage();
-        core.services().requireModules(options.config(), environment.metadata().image());
         this.readiness = new Readiness(plugins);
         this.disks = options.logDisks(core.files());
         this.logs = openLogs(replicas);
@@ -88,9 +88,12 @@ final class NodeStorage {
 
     /**
      * Takes ownership of the metadata, and keeps the directory's format version in step with it.
+     *
+     * @throws RefusedException if the metadata needs an absent feature
      */
     static void adopt(Metadata metadata, NodeRuntime runtime, DataDirectory directory) {
         runtime.closings().push(metadata);
+        NodeServices.requireFeatures(metadata.image());
         metadata.meter(runtime.metrics().kernel());
         String where = runtime.files().root().toString();
         metadata.onChange(
@@ -142,7 +145,9 @@ final class NodeStorage {
         topics = opened;
         RemoteService remote = core.services().find(RemoteService.class);
         opened.allowTieringUnless(
-                remote == null ? () -> NodeServices.absence("remote") : remote::tieringObstacle);
+                remote == null
+                        ? () -> Features.installed().absence(Features.REMOTE)
+                        : remote::tieringObstacle);
         var protocols = new RunningProtocols();
         var alarms =
                 closings.add(

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.backup.BackupException;
 import io.mortise.kernel.backup.BackupScan;
 import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.backup.BackupVisitor;
 import io.mortise.kernel.backup.LogRestoration;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
@@ -149,10 +152,8 @@ final class Restore {
             DiskFileLayer scratch,
             @Nullable Consumer<BackupSummary> beforeTakeOver)
             throws IOException, InterruptedException {
-        RemoteService remote = new NodeServices().find(RemoteService.class);
-        if (remote == null) {
-            throw NodeServices.missing("the backup is in an object store", "remote");
-        }
+        Features.installed().require(Features.REMOTE, "the backup is in an object store");
+        RemoteService remote = requireNonNull(new NodeServices().find(RemoteService.class));
         RandomGenerator random = SystemRandom.secure();
         try (var scheduler = new VirtualThreadScheduler("mortise-restore");
                 var metrics = new BrokerMetrics();

@@ -9,6 +9,7 @@ import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.node.RemoteService;
 import io.mortise.kernel.plugin.MemberBundles;
@@ -101,7 +102,8 @@ final class SharedSettings implements AutoCloseable {
                 List.copyOf(plugins.values()),
                 followedVersion,
                 remote == null ? 0 : remote.seenEpoch(),
-                remote != null && remote.isClaimedSinceStart(cluster));
+                remote != null && remote.isClaimedSinceStart(cluster),
+                Features.installed().present());
     }
 
     private static NodeInventory.Plugin plugin(

@@ -349,6 +349,23 @@ public final class ClusterNode implements AutoCloseable {
         return epochs;
     }
 
+    /**
+     * Refuses to create data that another member could not serve, by its last report.
+     *
+     * @param use the refused request, such as "a connector cannot be created"
+     */
+    public void requireFeature(String feature, String use) {
+        for (PeerStatus peer : peers()) {
+            NodeReport report = peer.report();
+            if (report != null && report.inventory().lacks(feature)) {
+                throw new RefusedException(
+                        Reason.INVALID_CONFIG,
+                        "%s, because node %d lacks the feature '%s'. Assemble that node with it (mortise assemble NEW --like OLD --with %3$s)"
+                                .formatted(use, peer.nodeId(), feature));
+            }
+        }
+    }
+
     private List<PeerStatus> otherVoters() {
         return peers().stream().filter(it -> known.roster().hasVoter(it.nodeId())).toList();
     }

@@ -6,6 +6,7 @@ package io.mortise.kernel.cluster;
 import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
+import io.mortise.kernel.config.Features;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,10 @@ final class NodeDifferences {
         return own != null && other != null && !own.equals(other);
     }
 
-    /** Names the plugins, drivers and archives that some reachable nodes lack or cannot run. */
+    /**
+     * Names the features, plugins, drivers and archives that some reachable nodes lack or cannot
+     * run.
+     */
     static List<String> plugins(Collection<PeerStatus> nodes) {
         Map<Integer, NodeReport> reports = new TreeMap<>();
         for (PeerStatus node : nodes) {
@@ -69,6 +73,7 @@ final class NodeDifferences {
         List<String> warnings = new ArrayList<>();
         reports.forEach(
                 (id, report) -> {
+                    warnings.addAll(features(id, report, reports.values()));
                     List<String> plugins = missing(report, reports.values(), NodeReport::plugins);
                     if (!plugins.isEmpty()) {
                         warnings.add(
@@ -98,6 +103,17 @@ final class NodeDifferences {
                     }
                 });
         return warnings;
+    }
+
+    private static List<String> features(int id, NodeReport node, Collection<NodeReport> all) {
+        return Features.installed().known().stream()
+                .filter(node.inventory()::lacks)
+                .filter(name -> all.stream().anyMatch(it -> !it.inventory().lacks(name)))
+                .map(
+                        name ->
+                                "node %d lacks the feature '%s', which another node has. Assemble all members alike"
+                                        .formatted(id, name))
+                .toList();
     }
 
     private static List<String> missing(

@@ -6,6 +6,7 @@ import static io.mortise.kernel.plugin.PluginSlots.shutDown;
 
 import static java.util.Comparator.reverseOrder;
 
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
@@ -647,10 +648,21 @@ public final class PluginHost implements AutoCloseable {
         try {
             BundleContents contents = received.contents();
             requireNoFaults(received);
+            requireFeature(contents.descriptor());
             return contents;
         } catch (RefusedException refused) {
             store.discard(received);
             throw refused;
+        }
+    }
+
+    private static void requireFeature(PluginDescriptor plugin) {
+        Features features = Features.installed();
+        String absent = features.absentForPluginKind(plugin.kind().text());
+        if (absent != null) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    plugin.title() + " cannot run here, because " + features.absence(absent));
         }
     }
 

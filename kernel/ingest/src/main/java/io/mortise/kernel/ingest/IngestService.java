@@ -7,8 +7,6 @@ import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
-import io.mortise.kernel.node.NodeCore;
-import io.mortise.kernel.node.RemoteService;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
 
@@ -36,13 +34,9 @@ public final class IngestService implements AppendService {
     @Override
     public void activate(ActiveNode node) {
         ClusterNode cluster = node.cluster();
-        if (cluster != null && hasRemote(node.core())) {
+        if (cluster != null) {
             intakes = new NodeIntakes(node, cluster.brokers());
         }
-    }
-
-    private static boolean hasRemote(NodeCore node) {
-        return node.services().find(RemoteService.class) != null;
     }
 
     @Override
@@ -54,9 +48,7 @@ public final class IngestService implements AppendService {
 
     @Override
     public void openBrokerNode(BrokerNode node) {
-        if (hasRemote(node.core())) {
-            lanes = new NodeLanes(node, groups);
-        }
+        lanes = new NodeLanes(node, groups);
     }
 
     @Override

@@ -4,6 +4,7 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
@@ -98,6 +99,7 @@ final class GroupRegistrar {
         }
         if (known == null) {
             requireRoom(image, number);
+            cluster.requireFeature(Features.JOURNAL, "journal group " + number + " cannot join");
         } else if (Collections.disjoint(known.nodes(), leader.nodes())) {
             // A copy of the group's disks has its identity, and would assign the same tokens.
             throw refusal(

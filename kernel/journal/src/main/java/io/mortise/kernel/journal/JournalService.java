@@ -8,13 +8,10 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
-import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.JournalRole;
 import io.mortise.kernel.node.NodeCore;
-import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.node.PluginEnvironment;
-import io.mortise.kernel.node.RemoteService;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Refusal;
@@ -83,17 +80,11 @@ public final class JournalService implements JournalRole {
 
     @Override
     public void activate(ActiveNode node) {
-        if (node.core().services().find(RemoteService.class) != null) {
-            GroupUse.activate(node);
-        }
+        GroupUse.activate(node);
     }
 
     @Override
     public void openBrokerNode(BrokerNode node) {
-        NodeServices services = node.core().services();
-        if (services.find(RemoteService.class) != null
-                && services.find(AppendService.class) != null) {
-            GroupUse.openBrokerNode(node);
-        }
+        GroupUse.openBrokerNode(node);
     }
 }

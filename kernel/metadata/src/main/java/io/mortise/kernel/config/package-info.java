@@ -1,7 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses and validates mortise.yaml, users.yaml and the settings in environment variables.
+ * Parses and validates mortise.yaml, users.yaml and the settings in environment variables. Knows
+ * the optional features that settings may need.
  *
  * <p>Imports {@code runtime}, {@code topic}.
  *

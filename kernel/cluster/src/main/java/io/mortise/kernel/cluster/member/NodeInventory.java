@@ -20,6 +20,7 @@ import java.util.Set;
  * @param remoteEpoch the epoch of the cluster's claim that the node sees in its object store, or 0
  * @param remoteClaimed true if a node has claimed that store since the members were last all
  *     stopped
+ * @param features the node's optional features, or null if it does not report them
  */
 public record NodeInventory(
         @Nullable String topics,
@@ -29,9 +30,11 @@ public record NodeInventory(
         List<Plugin> plugins,
         long followedVersion,
         long remoteEpoch,
-        boolean remoteClaimed) {
+        boolean remoteClaimed,
+        @Nullable List<String> features) {
     public static final NodeInventory UNKNOWN =
-            new NodeInventory(null, null, List.of(), Set.of(), List.of(), Long.MAX_VALUE, 0, false);
+            new NodeInventory(
+                    null, null, List.of(), Set.of(), List.of(), Long.MAX_VALUE, 0, false, null);
 
     /** The state of a plugin on one node, with the reason of a failure. */
     public record Plugin(String id, String version, String state, @Nullable String reason) {}
@@ -40,5 +43,11 @@ public record NodeInventory(
         keys = List.copyOf(keys);
         libraries = Set.copyOf(libraries);
         plugins = List.copyOf(plugins);
+        features = features == null ? null : List.copyOf(features);
+    }
+
+    /** Returns true if the node reports that it lacks a feature. Releases up to 0.8.0 never do. */
+    public boolean lacks(String feature) {
+        return features != null && !features.contains(feature);
     }
 }

@@ -9,6 +9,8 @@ import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.CopyGuard;
@@ -40,15 +42,22 @@ final class ConnectorRoutes {
     private static final int DEFAULT_TRIAL_RECORDS = 5;
 
     private final ConnectorRuntime connectors;
+    private final @Nullable ClusterNode cluster;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
-    private ConnectorRoutes(ConnectorRuntime connectors) {
+    private ConnectorRoutes(ConnectorRuntime connectors, @Nullable ClusterNode cluster) {
+        this.cluster = cluster;
         this.connectors = connectors;
     }
 
-    /** Adds the routes. */
-    static void add(AdminRouter router, ConnectorRuntime connectors) {
-        ConnectorRoutes routes = new ConnectorRoutes(connectors);
+    /**
+     * Adds the routes.
+     *
+     * @param cluster null on a single node
+     */
+    static void add(
+            AdminRouter router, ConnectorRuntime connectors, @Nullable ClusterNode cluster) {
+        ConnectorRoutes routes = new ConnectorRoutes(connectors, cluster);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
@@ -179,6 +188,9 @@ final class ConnectorRoutes {
     }
 
     private Object create(ConnectorDefinition definition) {
+        if (cluster != null) {
+            cluster.requireFeature(Features.CONNECTORS, "a connector cannot be created");
+        }
         connectors.create(definition).toCompletableFuture().join();
         return row(definition);
     }

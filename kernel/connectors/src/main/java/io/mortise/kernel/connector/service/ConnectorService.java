@@ -84,7 +84,7 @@ public final class ConnectorService implements NodeService {
                                         metadata, services, secrets, core.plugins()::absence),
                                 ConnectorRuntime::close);
         runtime = connectors;
-        ConnectorRoutes.add(node.admin(), connectors);
+        ConnectorRoutes.add(node.admin(), connectors, node.cluster());
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
         FormatRoutes.add(node.admin(), services.formats(), environment.random());
         node.readers()

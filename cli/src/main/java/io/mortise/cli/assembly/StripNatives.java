@@ -1,5 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli.assembly;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -20,7 +22,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Removes the native libraries for platforms other than Linux on x86_64 and aarch64 from all jars
- * in a folder, including the jars nested in bundles: {@code java StripNatives.java FOLDER}.
+ * in a folder, including the jars nested in bundles. The build of the packages runs it as a
+ * program.
  */
 public final class StripNatives {
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|a|dll|dylib|jnilib)");
@@ -33,8 +36,18 @@ public final class StripNatives {
 
     private StripNatives() {}
 
+    /** Strips the folder that is the only argument. */
     public static void main(String[] arguments) throws IOException {
-        for (Path jar : filesIn(Path.of(arguments[0]))) {
+        stripAll(Path.of(arguments[0]));
+    }
+
+    /** On any other platform than those two, every library is kept. */
+    static void stripAll(Path folder) throws IOException {
+        if (!System.getProperty("os.name").equals("Linux")
+                || !Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"))) {
+            return;
+        }
+        for (Path jar : filesIn(folder)) {
             if (jar.toString().endsWith(".jar")) {
                 strip(jar);
             }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.runtime.Clock;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -37,5 +38,8 @@ public interface WarmUpClient {
          * warm-up is cancelled, and if the broker does not respond for two minutes.
          */
         ByteChannel connect(String listener) throws IOException;
+
+        /** Returns the broker's clock, for the timestamps of messages. */
+        Clock clock();
     }
 }

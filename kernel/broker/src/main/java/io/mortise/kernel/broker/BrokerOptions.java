@@ -61,7 +61,7 @@ record BrokerOptions(
         BiFunction<Path, FileLayer, FileLayer> aroundLogs,
         Heap heap,
         Clock clock,
-        WarmUp.Part warmUp) {
+        WarmUpPart warmUp) {
     BrokerOptions {
         ports = Map.copyOf(ports);
     }
@@ -82,12 +82,12 @@ record BrokerOptions(
                 (_, files) -> files,
                 Heap.UNLIMITED,
                 clock,
-                WarmUp.Part.SCRATCH);
+                WarmUpPart.SCRATCH);
     }
 
     /** Returns true if the broker must open no port and no control socket. */
     boolean isIsolated() {
-        return warmUp == WarmUp.Part.SCRATCH;
+        return warmUp == WarmUpPart.SCRATCH;
     }
 
     /**

@@ -194,7 +194,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private @Nullable Path bundles;
         private Predicate<String> classPathPlugins = id -> true;
         private boolean ephemeral = true;
-        private WarmUp.Part warmUp = WarmUp.Part.NONE;
+        private WarmUpPart warmUp = WarmUpPart.NONE;
         private Heap heap = Heap.UNLIMITED;
         private Clock clock = new SystemClock();
         private BiFunction<Path, FileLayer, FileLayer> aroundLogs = (_, files) -> files;
@@ -322,7 +322,7 @@ public final class EmbeddedBroker implements AutoCloseable {
          * when it is elected. Some seconds of CPU time then shorten that failover.
          */
         public Builder warmUp() {
-            warmUp = WarmUp.Part.MEMBER;
+            warmUp = WarmUpPart.MEMBER;
             return this;
         }
 

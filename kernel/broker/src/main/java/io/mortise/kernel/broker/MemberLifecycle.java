@@ -253,7 +253,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         followState();
         var started = closings.add(new WarmUp(core), WarmUp::close);
         started.start(
-                options.warmUp() == WarmUp.Part.MEMBER,
+                options.warmUp() == WarmUpPart.MEMBER,
                 () -> requireNonNull(passive).isReady() && stateStandby() != Standby.LOADING);
         warmUp = started;
         return true;

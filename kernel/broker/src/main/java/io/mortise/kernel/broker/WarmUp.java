@@ -49,14 +49,6 @@ final class WarmUp implements AutoCloseable {
               anonymous: true
             """;
 
-    /** The part that a broker has in a warm-up. */
-    enum Part {
-        NONE,
-        /** Runs a scratch broker while it is a passive member. */
-        MEMBER,
-        SCRATCH
-    }
-
     private final NodeCore member;
     private final PluginWarmUp plugins;
     private final CountDownLatch cancelled = new CountDownLatch(1);

@@ -32,7 +32,7 @@ class BrokerOptionsTest {
                         (_, files) -> files,
                         Heap.UNLIMITED,
                         new SystemClock(),
-                        WarmUp.Part.NONE)
+                        WarmUpPart.NONE)
                 .partitions();
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.protocol.WarmUpClient;
 
 import java.io.IOException;
@@ -38,6 +39,11 @@ public final class InProcessDialer implements WarmUpClient.Dialer, AutoCloseable
         ByteChannel client = channel.clientEnd();
         connections.add(client);
         return client;
+    }
+
+    @Override
+    public Clock clock() {
+        return listeners.clock();
     }
 
     /** Closes all connections without waiting for them, and refuses new ones. */

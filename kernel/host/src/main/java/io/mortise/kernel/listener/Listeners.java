@@ -295,6 +295,10 @@ public final class Listeners implements AutoCloseable {
                 .orElse(null);
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     Transport transport() {
         return transport;
     }

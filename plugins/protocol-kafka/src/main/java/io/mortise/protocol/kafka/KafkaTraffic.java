@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
+import io.mortise.spi.runtime.Clock;
 import static io.mortise.connections.client.ClientConnection.expect;
 
 import io.mortise.connections.client.Burst;
@@ -68,20 +71,22 @@ final class KafkaTraffic {
     private static final int PARTITION = 4 + 2 + TOPIC.length() + 4 + 4;
 
     private final ClientConnection broker;
+    private final Clock clock;
     private long producerId;
     private int sequence;
     private int generation;
     private String member = "";
     private long position;
 
-    private KafkaTraffic(ClientConnection broker) {
+    private KafkaTraffic(ClientConnection broker, Clock clock) {
+        this.clock = clock;
         this.broker = broker;
     }
 
     /** Runs the traffic and returns the number of records that the consumer fetched. */
     static int exchange(Dialer dialer, int messages) throws IOException {
         try (var broker = new ClientConnection(dialer, KafkaProtocol.LISTENER)) {
-            return new KafkaTraffic(broker).run(messages);
+            return new KafkaTraffic(broker, dialer.clock()).run(messages);
         }
     }
 
@@ -146,7 +151,7 @@ final class KafkaTraffic {
      * null.
      */
     private Packet batch(Burst burst) {
-        long now = System.currentTimeMillis();
+        long now = clock.wallMillis();
         Packet checked = new Packet().int16(0).int32(burst.messages() - 1).int64(now).int64(now);
         checked.int64(producerId).int16(0).int32(sequence).int32(burst.messages());
         for (int i = 0; i < burst.messages(); i++) {
@@ -207,12 +212,7 @@ final class KafkaTraffic {
             if (!NOT_YET.contains(answer.getShort(errorAt)) || waited > TIMEOUT_MILLIS) {
                 return answer;
             }
-            try {
-                Thread.sleep(RETRY_MILLIS);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException();
-            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
         }
     }
 

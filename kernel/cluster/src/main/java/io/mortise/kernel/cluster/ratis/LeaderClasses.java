@@ -7,6 +7,7 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
+
 import java.util.List;
 
 /** Loads the code that Ratis needs between a vote and the new leader's first commit. */
@@ -37,7 +38,8 @@ public final class LeaderClasses {
                                 .setServerReply(
                                         RaftRpcReplyProto.newBuilder()
                                                 .setReplyId(ByteString.copyFromUtf8("0"))
-                                                .setRaftGroupId(RaftGroupIdProto.getDefaultInstance())
+                                                .setRaftGroupId(
+                                                        RaftGroupIdProto.getDefaultInstance())
                                                 .setCallId(1)
                                                 .setSuccess(true))
                                 .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)

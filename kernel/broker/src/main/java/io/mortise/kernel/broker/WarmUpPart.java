@@ -1,0 +1,12 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+
+/** The part that a broker has in a {@link WarmUp}. */
+enum WarmUpPart {
+    NONE,
+    /** Runs a scratch broker while it is a passive member. */
+    MEMBER,
+    SCRATCH
+}

@@ -3,6 +3,7 @@
 package io.mortise.spi.protocol;
 
 import io.mortise.spi.runtime.Clock;
+
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -15,11 +15,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +34,9 @@ import java.util.concurrent.TimeUnit;
 @Tag("system")
 class PlannedStopTest {
     private static final String RELEASE = "mortise.test.release";
+
+    /** Kafka's request ApiVersions in version 0, without a client id. */
+    private static final byte[] API_VERSIONS = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, -1, -1};
 
     private static final String STUBBORN =
             """
@@ -56,15 +62,7 @@ class PlannedStopTest {
         var release = new CompletableFuture<Void>();
         System.getProperties().put(RELEASE, release);
         try (var cluster = new EmbeddedCluster(folder, "").withStableLeader().start()) {
-            cluster.awaitInSync();
-            EmbeddedBroker first = cluster.active();
-            byte[] jar =
-                    TestBundle.of("stubborn")
-                            .provider("toy.Stubborn")
-                            .source("toy.Stubborn", STUBBORN)
-                            .bytes();
-            first.plugins().install(first.plugins().receive(new ByteArrayInputStream(jar)));
-            cluster.awaitInSync();
+            EmbeddedBroker first = installStubborn(cluster);
 
             CompletableFuture<Void> stopped =
                     CompletableFuture.runAsync(first::close, Thread::startVirtualThread);
@@ -83,6 +81,53 @@ class PlannedStopTest {
         } finally {
             System.getProperties().remove(RELEASE);
         }
+    }
+
+    @Test
+    void theHandoverWaitsLongerForManyConnections(@TempDir Path folder) throws Exception {
+        var release = new CompletableFuture<Void>();
+        System.getProperties().put(RELEASE, release);
+        List<Socket> sockets = new ArrayList<>();
+        try (var cluster = new EmbeddedCluster(folder, "").withStableLeader().start()) {
+            EmbeddedBroker first = installStubborn(cluster);
+            for (int i = 0; i < 5_000; i++) {
+                var socket = new Socket(InetAddress.getLoopbackAddress(), first.port("kafka"));
+                sockets.add(socket);
+                socket.getOutputStream().write(API_VERSIONS);
+                assertThat(socket.getInputStream().read()).isZero();
+            }
+
+            CompletableFuture<Void> stopped =
+                    CompletableFuture.runAsync(first::close, Thread::startVirtualThread);
+            try {
+                // Without connections, the node would have resigned by now.
+                TimeUnit.SECONDS.sleep(4);
+                assertThat(EmbeddedCluster.NODES).noneMatch(it -> cluster.node(it).isActive());
+            } finally {
+                release.complete(null);
+            }
+            stopped.join();
+            cluster.awaitActive();
+        } finally {
+            System.getProperties().remove(RELEASE);
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Returns the active node. */
+    private static EmbeddedBroker installStubborn(EmbeddedCluster cluster) throws IOException {
+        cluster.awaitInSync();
+        EmbeddedBroker first = cluster.active();
+        byte[] jar =
+                TestBundle.of("stubborn")
+                        .provider("toy.Stubborn")
+                        .source("toy.Stubborn", STUBBORN)
+                        .bytes();
+        first.plugins().install(first.plugins().receive(new ByteArrayInputStream(jar)));
+        cluster.awaitInSync();
+        return first;
     }
 
     @Test

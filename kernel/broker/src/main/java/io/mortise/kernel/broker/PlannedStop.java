@@ -21,8 +21,11 @@ final class PlannedStop {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedStop.class);
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The limit for the protocols' stop, and again for closing the sessions and queues. */
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    // The limit for the protocols' stop, and again for closing the sessions and queues. It grows
+    // with the connections, because each has positions to store and may have a will to publish.
+    private static final long MIN_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CONNECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MAX_STEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NodeCore node;
     private final ClusterNode cluster;
@@ -56,14 +59,20 @@ final class PlannedStop {
             node.plugins().stopKinds(kinds); // No handover waits for this.
             return;
         }
-        Set<String> late = node.plugins().stopConcurrently(kinds, DRAIN_NANOS, STEP_NANOS);
+        long stepNanos =
+                Math.min(
+                        MIN_STEP_NANOS + CONNECTION_NANOS * node.listeners().connections(),
+                        MAX_STEP_NANOS);
+        Set<String> late = node.plugins().stopConcurrently(kinds, DRAIN_NANOS, stepNanos);
+        node.environment().scheduler().schedule(this::resignIfLate, stepNanos);
         if (!late.isEmpty()) {
             LOG.warn(
-                    "The handover does not wait for the plugins {}, which are still stopping",
+                    "The handover does not wait for the plugins {}, which are still stopping. As"
+                            + " after a crash, their clients may receive messages again, and have"
+                            + " their wills published twice",
                     late);
             node.listeners().disconnectAll();
         }
-        node.environment().scheduler().schedule(this::resignIfLate, STEP_NANOS);
     }
 
     private synchronized void resignIfLate() {

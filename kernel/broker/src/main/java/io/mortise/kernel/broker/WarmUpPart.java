@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-
 /** The part that a broker has in a {@link WarmUp}. */
 enum WarmUpPart {
     NONE,

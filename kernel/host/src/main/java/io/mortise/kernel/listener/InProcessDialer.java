@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
-import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.protocol.WarmUpClient;
+import io.mortise.spi.runtime.Clock;
 
 import java.io.IOException;
 import java.net.ConnectException;

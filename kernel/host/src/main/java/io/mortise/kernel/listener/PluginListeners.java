@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  * previous run.
  */
 public final class PluginListeners implements Registration {
+    private static final long CLOSE_MILLIS = 2_000;
 
     private final Listeners listeners;
     private final String id;
@@ -159,7 +160,7 @@ public final class PluginListeners implements Registration {
 
     /** Closes all remaining connections without the plugin's cooperation. */
     public void closeConnections() {
-        channels.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
+        channels.close().awaitUninterruptibly(CLOSE_MILLIS);
     }
 
     /**
@@ -174,7 +175,8 @@ public final class PluginListeners implements Registration {
                     var _ = first.close(); // bypasses the handlers that delay a close
                 }
             }
-            closeConnections();
+            // Only the event loops' own work remains, which grows with the connections.
+            channels.close().awaitUninterruptibly(CLOSE_MILLIS + channels.size());
         }
     }
 

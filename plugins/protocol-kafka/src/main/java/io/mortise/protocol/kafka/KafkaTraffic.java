@@ -2,20 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
-import io.mortise.spi.runtime.Clock;
 import static io.mortise.connections.client.ClientConnection.expect;
 
 import io.mortise.connections.client.Burst;
 import io.mortise.connections.client.ClientConnection;
 import io.mortise.connections.client.Packet;
 import io.mortise.spi.protocol.WarmUpClient.Dialer;
+import io.mortise.spi.runtime.Clock;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /**

@@ -173,7 +173,7 @@ class AssembledBrokerTest {
                 "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
                         .formatted(Files.createDirectory(folder.resolve("bucket")));
         try (var broker = new BrokerProcess(complete, folder, store).start()) {
-            broker.command("topic", "create", "orders", "--config", "remote.storage.enable=true");
+            broker.command("topic", "create", "orders", "--config", "remote.storage.enable=true", "--config", "local.retention.ms=0");
             publish(broker, "tea");
             broker.command("remote", "sync");
             broker.stop();

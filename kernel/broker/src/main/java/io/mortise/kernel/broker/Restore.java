@@ -258,6 +258,7 @@ final class Restore {
         files.forceDirectory(PLUGINS);
         int node = options.config().nodeId();
         requireNode(options, found, name);
+        NodeServices.requireFeatures(found.image());
         String cluster = found.about().clusterId();
         String where = files.root().toString();
         try (DataDirectory _ = DataDirectory.open(files, where, node, cluster, random)) {

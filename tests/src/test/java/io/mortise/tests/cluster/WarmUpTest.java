@@ -57,7 +57,7 @@ class WarmUpTest {
                 public int exchangeMessages(Dialer broker, int messages) throws java.io.IOException {
                     try (var connection = broker.connect("silent")) {
                         ((CompletableFuture<Object>) System.getProperties().get("%s"))
-                                .complete(last.broker().endpoints());
+                                .complete(last.broker().self().endpoints());
                         return connection.read(java.nio.ByteBuffer.allocate(1));
                     }
                 }
@@ -95,8 +95,7 @@ class WarmUpTest {
                 device.publish("orders/1", 1, "tea").join();
             }
             long added = loadedClasses(cluster, next) - requireNonNull(loaded.get(next));
-            System.out.println("The activation has loaded " + added + " classes");
-            assertThat(added).isLessThan(1000);
+            assertThat(added).as("classes that the activation has loaded").isLessThan(1000);
             assertThat(cluster.node(next).command("topic", "list"))
                     .contains("orders")
                     .doesNotContain("mqtt-3-1", "rocketmq", "amqp-persistent");

@@ -173,7 +173,14 @@ class AssembledBrokerTest {
                 "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
                         .formatted(Files.createDirectory(folder.resolve("bucket")));
         try (var broker = new BrokerProcess(complete, folder, store).start()) {
-            broker.command("topic", "create", "orders", "--config", "remote.storage.enable=true", "--config", "local.retention.ms=0");
+            broker.command(
+                    "topic",
+                    "create",
+                    "orders",
+                    "--config",
+                    "remote.storage.enable=true",
+                    "--config",
+                    "local.retention.ms=0");
             publish(broker, "tea");
             broker.command("remote", "sync");
             broker.stop();

@@ -29,6 +29,11 @@ import java.util.concurrent.TimeUnit;
 public final class StateFollower {
     private static final Logger LOG = LoggerFactory.getLogger(StateFollower.class);
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    // Each attempt may fill the heap again, so the delays double.
+    private static final long FIRST_RETRY_MINUTES = 1;
+    private static final long MAX_RETRY_MINUTES = 60;
+
     private static final int ROUNDS_PER_FLUSH = 20;
     private static final Refusal CANCELLED = new Refusal(Reason.SHUTTING_DOWN, "the node stops");
     private static final Refusal HEAP_FULL = new Refusal(Reason.QUOTA_EXCEEDED, "the heap is full");
@@ -61,6 +66,7 @@ public final class StateFollower {
     private long rounds;
     private Progress roundProgress = Progress.LOADING;
     private boolean heapIsFull;
+    private long retryMinutes = FIRST_RETRY_MINUTES;
 
     /** Creates a follower of logs that have not been opened. */
     public StateFollower(List<StateLog<?>> logs, DeliveryServices services, Replicas replicas) {
@@ -103,6 +109,7 @@ public final class StateFollower {
             round = new CompletableFuture<>();
         }
         rounds++;
+        heapIsFull = false;
         roundProgress = Progress.CURRENT;
         continueRound(0);
     }
@@ -117,10 +124,13 @@ public final class StateFollower {
         if (heapIsFull) {
             LOG.warn(
                     "This node stops following the sessions, queues and retained messages, because"
-                            + " its heap is full. It loads them when it is elected, which prolongs"
-                            + " the failover. Raise -Xmx in MORTISE_JAVA_OPTS");
+                        + " its heap is full, and tries again in {} min. An election meanwhile"
+                        + " prolongs the failover. If this recurs, raise -Xmx in MORTISE_JAVA_OPTS",
+                    retryMinutes);
             shards.forEach(FollowedShard::unfollow);
             progress = Progress.INCOMPLETE;
+            services.scheduler().schedule(this::beginRound, TimeUnit.MINUTES.toNanos(retryMinutes));
+            retryMinutes = Math.min(2 * retryMinutes, MAX_RETRY_MINUTES);
         } else if (!stopping) {
             progress = roundProgress;
             services.scheduler().schedule(this::beginRound, ROUND_NANOS);

@@ -124,6 +124,20 @@ class StateFollowerTest {
     }
 
     @Test
+    void theFollowingResumesWhenTheHeapHasRoomAgain() {
+        heapIsFull = true;
+        retain("doors/2", "open");
+        world.run(61_000);
+        assertThat(follower.progress()).isEqualTo(Progress.INCOMPLETE);
+
+        heapIsFull = false;
+        world.run(121_000);
+
+        assertThat(follower.progress()).isEqualTo(Progress.CURRENT);
+        assertThat(retained.count()).isEqualTo(2);
+    }
+
+    @Test
     void aDamagedShardIsLeftForTheElection() {
         stalled = true;
         retain("doors/1", "ajar");

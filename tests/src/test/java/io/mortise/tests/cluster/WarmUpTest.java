@@ -143,6 +143,7 @@ class WarmUpTest {
             assertThat(endpoints.get(3, TimeUnit.MINUTES)).isEmpty();
             Path scratch = cluster.data(id).resolve(SCRATCH);
             assertThat(scratch).isDirectoryNotContaining("glob:**.sock");
+            assertThat(scratchThreads()).anyMatch(it -> it.getName().startsWith("mortise-writer-"));
             assertThat(cluster.command(id, "cluster status")).contains("loading");
 
             cluster.elect(id, () -> cluster.awaitActive(it -> it == id));

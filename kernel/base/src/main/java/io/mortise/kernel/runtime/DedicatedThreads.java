@@ -10,4 +10,14 @@ public final class DedicatedThreads {
     public static void start(String name, Runnable work) {
         Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).start(work);
     }
+
+    /** Like the other method, with a context class loader instead of the system's. */
+    public static void start(String name, ClassLoader loader, Runnable work) {
+        start(
+                name,
+                () -> {
+                    Thread.currentThread().setContextClassLoader(loader);
+                    work.run();
+                });
+    }
 }

@@ -223,6 +223,8 @@ final class NodeStorage {
         Directories directories =
                 Directories.open(
                         disks.primary(), disks.others(), states, identity, environment.random());
+        // It marks the writers of a scratch broker.
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         var opened =
                 new TopicLogs(
                         leadership ->
@@ -235,7 +237,9 @@ final class NodeStorage {
                                         environment.metrics().kernel(),
                                         writer ->
                                                 DedicatedThreads.start(
-                                                        "mortise-writer-" + writer.name(), writer),
+                                                        "mortise-writer-" + writer.name(),
+                                                        loader,
+                                                        writer),
                                         leadership,
                                         replicas));
         closings.push(opened.logs());

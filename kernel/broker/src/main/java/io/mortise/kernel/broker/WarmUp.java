@@ -38,6 +38,10 @@ final class WarmUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String DIRECTORY = "warm-up.tmp";
     private static final int MESSAGES = 100;
+
+    /** Well above the reserve below which the default engine makes publishers wait. */
+    private static final long MIN_FREE_BYTES = 256L << 20;
+
     private static final long POLL_MILLIS = 100;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -109,6 +113,9 @@ final class WarmUp implements AutoCloseable {
     }
 
     private void runScratchBroker() throws IOException, InterruptedException, ConfigException {
+        if (member.files().usableBytes() < MIN_FREE_BYTES) {
+            throw new IOException("the data directory has less than 256 MB of free space");
+        }
         BrokerOptions options =
                 BrokerOptions.ofScratchBroker(
                         member.files().root().resolve(DIRECTORY),

@@ -5,9 +5,8 @@ package io.mortise.kernel.plugin;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A context class loader that marks the threads of a scratch broker. It defines no classes. Every
- * thread inherits its creator's context class loader or gets its plugin's, whereas inheritable
- * thread-local values do not reach the plugins' threads.
+ * A context class loader that marks the threads of a scratch broker. It defines no classes. The
+ * kernel passes the context class loader on to its threads, but no thread-local value.
  */
 public final class WarmUpLoader extends ClassLoader {
     private final AtomicBoolean ended;

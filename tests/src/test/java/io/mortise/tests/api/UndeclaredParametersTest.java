@@ -46,12 +46,17 @@ class UndeclaredParametersTest {
     }
 
     private HttpResponse<String> send(int status, String method, String path) throws Exception {
+        return send(status, method, path, "");
+    }
+
+    private HttpResponse<String> send(int status, String method, String path, String body)
+            throws Exception {
         var uri = URI.create("http://127.0.0.1:" + api.broker().port("admin") + "/api/v1" + path);
         HttpResponse<String> response =
                 http.send(
                         HttpRequest.newBuilder(uri)
                                 .header("Authorization", "Bearer " + token)
-                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode())
@@ -69,11 +74,21 @@ class UndeclaredParametersTest {
         List<String> checked = new ArrayList<>();
         for (Map.Entry<String, JsonNode> route :
                 api.unchecked("/openapi.json").path("paths").properties()) {
-            String method = route.getKey().matches(".*/(delete|purge|reset)") ? "post" : "delete";
+            String method =
+                    route.getKey().matches(".*/(delete|purge|reset|replay|sync|rebuild)")
+                            ? "post"
+                            : "delete";
             if (route.getValue().has(method)) {
                 String path = route.getKey().replaceAll("\\{\\w+}", "1");
                 for (String name :
-                        List.of("limit", "topic", "preview", "dryRun", "dry_run", "vhost")) {
+                        List.of(
+                                "limit",
+                                "topic",
+                                "preview",
+                                "dryRun",
+                                "dry_run",
+                                "vhost",
+                                "virtual_host")) {
                     assertThat(
                                     send(
                                                     400,
@@ -92,13 +107,26 @@ class UndeclaredParametersTest {
     @Test
     void aMisspeltParameterDeletesNothing() throws Exception {
         api.post("/topics", "{'name': 'orders'}");
-        for (String name : List.of("tennant", "Tenant", "tenant_id", "tenat")) {
+        for (String name :
+                List.of("tennant", "Tenant", "tenant_id", "tenat", "tanent", "tenet", "x-tenant")) {
             assertThat(send(400, "DELETE", "/topics/orders?" + name + "=acme").body())
                     .contains("did you mean 'tenant'?");
         }
         send(400, "DELETE", "/topics/orders?froce=true");
         api.get("/topics/orders");
         assertThat(warnings("DELETE", "/topics/orders?tenant=default&force=true")).isEmpty();
+    }
+
+    @Test
+    void aParameterInTheBodyDeletesNothing() throws Exception {
+        api.post("/topics", "{'name': 'invoices'}");
+        for (String body : List.of("{\"tenant\": \"acme\"}", "tenant=acme", "{\"dryRun\": true}")) {
+            assertThat(send(400, "DELETE", "/topics/invoices", body).body())
+                    .contains("reads no body");
+        }
+        api.get("/topics/invoices");
+
+        send(200, "DELETE", "/topics/invoices", "{\"tenant\": \"default\", \"why\": \"old\"}");
     }
 
     @Test

@@ -44,7 +44,7 @@ public final class NearestName {
      * Returns the Damerau-Levenshtein distance, which counts insertions, deletions, substitutions
      * and transpositions of adjacent characters.
      */
-    private static int distance(String a, String b) {
+    public static int distance(String a, String b) {
         int[][] rows = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {

@@ -218,6 +218,33 @@ class DeadLetterRightsTest extends TenantFixture {
     }
 
     @Test
+    void aTappedMessageDoesNotEnterTheTopicOfAnExchangeAfterADenial() throws Exception {
+        Account boss = tenant("weir");
+        Account clerk = clerk("weir");
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker);
+                Connection connection = clerk.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("wages", true, false, false, Map.of());
+            channel.exchangeDeclare("letters", "fanout", true);
+            channel.queueDeclare("letters", true, false, false, Map.of());
+            channel.queueBind("letters", "letters", "");
+            relay(connection, "relay", "letters", "any")
+                    .queueBind("relay", "amq.topic", "amq%2Edefault.wages");
+            addRule(clerk, "--deny --resource queue wages");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "letters", true, letters);
+
+            publish(channel, "", "wages", "secret");
+            awaitWarning(log, "user 'clerk@weir' may not read a queue or exchange");
+            publish(channel, "", "relay", "open");
+
+            Await.until("the dead letter", () -> !letters.isEmpty());
+            assertThat(letters).containsExactly("open");
+        }
+    }
+
+    @Test
     void anExportNamesTheRestrictionOfAPolicy() throws Exception {
         tenant("gate");
         Account root = new Account("keeper", "default").create(broker, "administrator");

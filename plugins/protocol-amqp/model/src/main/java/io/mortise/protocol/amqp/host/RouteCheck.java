@@ -9,7 +9,9 @@ import io.mortise.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Checks dead letters against the authors of their routes. If a route's exchange and key come from
@@ -34,11 +36,17 @@ final class RouteCheck {
 
     /** Returns why a letter must not be published, or null if it may. */
     @Nullable String refusal(RoutedLetter routed, Targets targets) {
+        Policy policy = routed.target().policy();
+        if (host.table().hasTaps() && (targets.chosen() || targets.topicOfExchange() != null)) {
+            String refusal = refusalOfTaps(routed, policy == null ? null : policy.author());
+            if (refusal != null) {
+                return refusal;
+            }
+        }
         if (!routed.target().exchange().equals(Exchange.AMQ_TOPIC) && !targets.copiesOfTopic()) {
             return null;
         }
         String refusal = refusal(routed.queue().author(), routed, targets.chosen());
-        Policy policy = routed.target().policy();
         if (refusal != null || policy == null) {
             return refusal;
         }
@@ -52,10 +60,6 @@ final class RouteCheck {
         if (author == null) {
             return null;
         }
-        if (entersTopic && !mayReadTaps(author, routed)) {
-            return "user '%s' may not read a queue or exchange that a binding taps"
-                    .formatted(author.user());
-        }
         if (rights.size() >= MAX_CACHED_AUTHORS) {
             rights.clear();
         }
@@ -68,16 +72,37 @@ final class RouteCheck {
                 : ofAuthor.refusalOfKeys(routed.letter().keys().all(), entersTopic);
     }
 
-    private boolean mayReadTaps(RouteAuthor author, RoutedLetter routed) {
+    /**
+     * The readers of a topic do not check a message's taps, so a tapped message enters one only if
+     * the route's authors may read it.
+     */
+    private @Nullable String refusalOfTaps(RoutedLetter routed, @Nullable RouteAuthor ofPolicy) {
         StoredMessage stored = routed.stored();
-        return stored == null
-                || !host.table().hasTaps()
-                || new TapRights(
-                                context.broker().security(),
-                                host,
-                                author.in(host.tenant()),
-                                author.host())
-                        .readableIn(routed.queue().name())
-                        .test(stored);
+        if (stored == null) {
+            return null;
+        }
+        String queue = routed.queue().name();
+        List<RouteAuthor> authors =
+                Stream.concat(
+                                Stream.ofNullable(routed.queue().author()),
+                                Stream.ofNullable(ofPolicy))
+                        .toList();
+        if (authors.isEmpty() && !TapFilter.withoutRights(host, queue).test(stored)) {
+            return "a binding taps another queue or exchange, and the route is from a release that"
+                    + " did not record its author";
+        }
+        for (RouteAuthor author : authors) {
+            var taps =
+                    new TapRights(
+                            context.broker().security(),
+                            host,
+                            author.in(host.tenant()),
+                            author.host());
+            if (!taps.readableIn(queue).test(stored)) {
+                return "user '%s' may not read a queue or exchange that a binding taps"
+                        .formatted(author.user());
+            }
+        }
+        return null;
     }
 }

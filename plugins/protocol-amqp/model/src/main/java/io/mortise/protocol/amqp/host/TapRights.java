@@ -2,11 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
-import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;
-import io.mortise.protocol.amqp.mapping.DeadLetter;
-import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
@@ -69,7 +66,7 @@ public final class TapRights {
             }
         }
         String address = Addresses.shared(words);
-        Origin owner = ownerOf(address);
+        Origin owner = ownerOf(virtualHost, address);
         boolean wildcards = words.stream().anyMatch(TapRights::isWildcard);
         return owner == null
                 || mayRead(owner, wildcards ? topic : address)
@@ -80,7 +77,7 @@ public final class TapRights {
 
     /** Returns a test for the borrowed messages of a queue that the user may receive. */
     Predicate<StoredMessage> readableIn(String queue) {
-        return new MessageTest(queue);
+        return new TapFilter(virtualHost, queue, this::mayRead, this::allow);
     }
 
     private boolean mayReadAll(ResourceType type, String topic) {
@@ -150,76 +147,15 @@ public final class TapRights {
                                 security.denials(user, host, Operation.READ, type, _ -> true)));
     }
 
-    private @Nullable Origin ownerOf(String address) {
+    static @Nullable Origin ownerOf(VirtualHost virtualHost, String address) {
         return Addresses.owner(address, name -> virtualHost.table().exchange(name) != null);
     }
 
-    private List<Binding> tapsOf(String queue) {
-        return virtualHost.table().bindingsTo(queue).stream().filter(Binding::isTap).toList();
-    }
-
-    private static String topicOf(Binding tap) {
+    static String topicOf(Binding tap) {
         return Addresses.shared(Words.of(tap.routingKey()).subList(0, 1));
     }
 
     private static boolean isWildcard(String word) {
         return word.equals("*") || word.equals("#");
-    }
-
-    /** Tests the messages of one queue. */
-    private final class MessageTest implements Predicate<StoredMessage> {
-        private final String queue;
-        private @Nullable OutboundMapping mapping;
-        private List<String> tappedTopics = List.of();
-        private long tableVersion = -1;
-
-        MessageTest(String queue) {
-            this.queue = queue;
-        }
-
-        @Override
-        public boolean test(StoredMessage message) {
-            return !virtualHost.table().hasTaps()
-                    || (allowsAddress(message) && allowsFormerQueues(message));
-        }
-
-        private boolean allowsAddress(StoredMessage message) {
-            long version = virtualHost.table().version();
-            if (version != tableVersion) {
-                tableVersion = version;
-                tappedTopics = tapsOf(queue).stream().map(TapRights::topicOf).toList();
-            }
-            if (tappedTopics.isEmpty()) {
-                return true;
-            }
-            String address = message.address().toString();
-            Origin owner =
-                    tappedTopics.contains(Addresses.topicOfShared(address))
-                            ? ownerOf(address)
-                            : null;
-            return owner == null || mayRead(owner, address) || arrivesWithoutTap(owner);
-        }
-
-        /** Returns true for the queue's own address, and for those of its ordinary bindings. */
-        private boolean arrivesWithoutTap(Origin owner) {
-            return virtualHost
-                    .table()
-                    .route(owner.exchange(), owner.routingKey(), List.of(), BasicProperties.NONE)
-                    .byFilter()
-                    .contains(queue);
-        }
-
-        /** A dead letter has lost its address, so it needs the right to every tap on its way. */
-        private boolean allowsFormerQueues(StoredMessage message) {
-            if (mapping == null) {
-                mapping = new OutboundMapping();
-            }
-            for (String former : DeadLetter.formerQueues(mapping, message)) {
-                if (!tapsOf(former).stream().allMatch(TapRights.this::allow)) {
-                    return false;
-                }
-            }
-            return true;
-        }
     }
 }

@@ -1,0 +1,102 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.host;
+
+import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.Addresses.Origin;
+import io.mortise.protocol.amqp.mapping.DeadLetter;
+import io.mortise.protocol.amqp.mapping.OutboundMapping;
+import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.spi.broker.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Tests the borrowed messages of one queue against the rights to its {@linkplain Binding#isTap
+ * taps}. Not thread-safe.
+ */
+final class TapFilter implements Predicate<StoredMessage> {
+    private final VirtualHost virtualHost;
+    private final String queue;
+    private final BiPredicate<Origin, String> mayRead;
+    private final Predicate<Binding> mayTap;
+    private @Nullable OutboundMapping mapping;
+    private List<String> tappedTopics = List.of();
+    private long tableVersion = -1;
+
+    /**
+     * Creates the filter of one reader.
+     *
+     * @param mayRead tests the owner of a tapped message, and its address
+     * @param mayTap tests a tap of a queue that a dead letter has passed
+     */
+    TapFilter(
+            VirtualHost virtualHost,
+            String queue,
+            BiPredicate<Origin, String> mayRead,
+            Predicate<Binding> mayTap) {
+        this.virtualHost = virtualHost;
+        this.queue = queue;
+        this.mayRead = mayRead;
+        this.mayTap = mayTap;
+    }
+
+    /** Returns the filter that passes no message that a tap may have selected. */
+    static TapFilter withoutRights(VirtualHost virtualHost, String queue) {
+        return new TapFilter(virtualHost, queue, (_, _) -> false, _ -> false);
+    }
+
+    @Override
+    public boolean test(StoredMessage message) {
+        return !virtualHost.table().hasTaps()
+                || (allowsAddress(message) && allowsFormerQueues(message));
+    }
+
+    private boolean allowsAddress(StoredMessage message) {
+        long version = virtualHost.table().version();
+        if (version != tableVersion) {
+            tableVersion = version;
+            tappedTopics = tapsOf(queue).stream().map(TapRights::topicOf).toList();
+        }
+        if (tappedTopics.isEmpty()) {
+            return true;
+        }
+        String address = message.address().toString();
+        Origin owner =
+                tappedTopics.contains(Addresses.topicOfShared(address))
+                        ? TapRights.ownerOf(virtualHost, address)
+                        : null;
+        return owner == null || mayRead.test(owner, address) || arrivesWithoutTap(owner);
+    }
+
+    /** Returns true for the queue's own address, and for those of its ordinary bindings. */
+    private boolean arrivesWithoutTap(Origin owner) {
+        return virtualHost
+                .table()
+                .route(owner.exchange(), owner.routingKey(), List.of(), BasicProperties.NONE)
+                .byFilter()
+                .contains(queue);
+    }
+
+    /** A dead letter has lost its address, so it needs the right to every tap on its way. */
+    private boolean allowsFormerQueues(StoredMessage message) {
+        if (mapping == null) {
+            mapping = new OutboundMapping();
+        }
+        for (String former : DeadLetter.formerQueues(mapping, message)) {
+            if (!tapsOf(former).stream().allMatch(mayTap)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<Binding> tapsOf(String queue) {
+        return virtualHost.table().bindingsTo(queue).stream().filter(Binding::isTap).toList();
+    }
+}

@@ -152,7 +152,7 @@ public interface Queue {
      * messages remain in their topics.
      *
      * @param ifUnused true to refuse with {@code IN_USE} if the queue has consumers
-     * @param ifEmpty true to refuse with {@code IN_USE} if the queue has ready messages
+     * @param ifEmpty true to refuse with {@code IN_USE} if the queue has ready or dead messages
      * @return a stage with the number of messages that were ready
      */
     CompletionStage<Long> delete(boolean ifUnused, boolean ifEmpty, Executor executor);

@@ -245,6 +245,34 @@ class DeadLetterRightsTest extends TenantFixture {
     }
 
     @Test
+    void aPolicyForwardsNothingOfAQueueThatItsAuthorIsDenied() throws Exception {
+        Account boss = tenant("ford");
+        Account clerk = clerk("ford");
+        addRule(clerk, "--deny --operation read --resource queue wages");
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("wages", true, false, false, Map.of());
+            channel.queueDeclare("loot", true, false, false, Map.of());
+            call(
+                    clerk,
+                    201,
+                    "PUT",
+                    "/api/policies/ford/p",
+                    "{'pattern': 'wages', 'definition': {'message-ttl': 0, 'dead-letter-exchange':"
+                            + " '', 'dead-letter-routing-key': 'loot'}}");
+
+            publish(channel, "", "wages", "secret");
+
+            awaitWarning(log, "user 'clerk@ford' is denied to read this queue");
+            assertThat(channel.messageCount("loot")).isZero();
+            assertThatThrownBy(() -> channel.queueDelete("wages", false, true))
+                    .as("a refused letter keeps its queue from being empty")
+                    .hasStackTraceContaining("PRECONDITION_FAILED");
+        }
+    }
+
+    @Test
     void anExportNamesTheRestrictionOfAPolicy() throws Exception {
         tenant("gate");
         Account root = new Account("keeper", "default").create(broker, "administrator");

@@ -504,10 +504,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                     Reason.IN_USE,
                     "queue '" + spec().name() + "' has " + counts.consumers() + " consumers");
         }
-        if (ifEmpty && counts.ready() > 0) {
+        long messages = counts.ready() + counts.dead();
+        if (ifEmpty && messages > 0) {
             return new Refusal(
-                    Reason.IN_USE,
-                    "queue '" + spec().name() + "' has " + counts.ready() + " messages");
+                    Reason.IN_USE, "queue '" + spec().name() + "' has " + messages + " messages");
         }
         return gone();
     }

@@ -50,6 +50,8 @@ public final class DeadLetterRights {
     private final @Nullable RouteAuthor author;
     private final Map<Operation, Predicate<String>> denials = new EnumMap<>(Operation.class);
     private long denialsVersion = -1;
+    private @Nullable Predicate<String> queueDenials;
+    private long queueDenialsVersion = -1;
 
     private DeadLetterRights(
             ProtocolContext context,
@@ -168,6 +170,19 @@ public final class DeadLetterRights {
         }
         return isDeniedAny(Operation.READ, rule -> mayApplyBelow(words.getFirst(), rule))
                 ? refusalOfAnyOrigin()
+                : null;
+    }
+
+    /** Checks the queue in which a letter has died. A route must not reveal a denied one. */
+    @Nullable String refusalOfSource(String queue) {
+        long version = security.version();
+        if (version != queueDenialsVersion) {
+            queueDenialsVersion = version;
+            queueDenials =
+                    security.denials(user, host, Operation.READ, ResourceType.QUEUE, _ -> true);
+        }
+        return queueDenials != null && queueDenials.test(queue)
+                ? "user '%s' is denied to read this queue".formatted(user.name())
                 : null;
     }
 

@@ -8,10 +8,10 @@ import io.mortise.spi.protocol.ProtocolContext;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Checks dead letters against the authors of their routes. If a route's exchange and key come from
@@ -37,11 +37,9 @@ final class RouteCheck {
     /** Returns why a letter must not be published, or null if it may. */
     @Nullable String refusal(RoutedLetter routed, Targets targets) {
         Policy policy = routed.target().policy();
-        if (host.table().hasTaps() && (targets.chosen() || targets.topicOfExchange() != null)) {
-            String refusal = refusalOfTaps(routed, policy == null ? null : policy.author());
-            if (refusal != null) {
-                return refusal;
-            }
+        String ofSource = refusalOfSource(routed, policy, targets);
+        if (ofSource != null) {
+            return ofSource;
         }
         if (!routed.target().exchange().equals(Exchange.AMQ_TOPIC) && !targets.copiesOfTopic()) {
             return null;
@@ -60,33 +58,52 @@ final class RouteCheck {
         if (author == null) {
             return null;
         }
-        if (rights.size() >= MAX_CACHED_AUTHORS) {
-            rights.clear();
-        }
-        DeadLetterRights ofAuthor =
-                rights.computeIfAbsent(
-                        author, it -> DeadLetterRights.ofAuthor(context, host.tenant(), it));
+        DeadLetterRights ofAuthor = rightsOf(author);
         String refusal = entersTopic ? ofAuthor.refusalOfOrigins(routed.origins()) : null;
         return refusal != null
                 ? refusal
                 : ofAuthor.refusalOfKeys(routed.letter().keys().all(), entersTopic);
     }
 
+    private DeadLetterRights rightsOf(RouteAuthor author) {
+        if (rights.size() >= MAX_CACHED_AUTHORS) {
+            rights.clear();
+        }
+        return rights.computeIfAbsent(
+                author, it -> DeadLetterRights.ofAuthor(context, host.tenant(), it));
+    }
+
+    /** Checks that the route's authors may read the letter, whichever exchange it goes to. */
+    private @Nullable String refusalOfSource(
+            RoutedLetter routed, @Nullable Policy policy, Targets targets) {
+        List<RouteAuthor> authors = new ArrayList<>(2);
+        if (routed.queue().author() != null) {
+            authors.add(routed.queue().author());
+        }
+        if (policy != null && policy.author() != null) {
+            authors.add(policy.author());
+        }
+        String queue = routed.queue().name();
+        for (RouteAuthor author : authors) {
+            String refusal = rightsOf(author).refusalOfSource(queue);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        StoredMessage stored = routed.stored();
+        return stored != null
+                        && host.table().hasTaps()
+                        && (targets.chosen() || targets.topicOfExchange() != null)
+                ? refusalOfTaps(queue, stored, authors)
+                : null;
+    }
+
     /**
      * The readers of a topic do not check a message's taps, so a tapped message enters one only if
      * the route's authors may read it.
      */
-    private @Nullable String refusalOfTaps(RoutedLetter routed, @Nullable RouteAuthor ofPolicy) {
-        StoredMessage stored = routed.stored();
-        if (stored == null) {
-            return null;
-        }
-        String queue = routed.queue().name();
-        List<RouteAuthor> authors =
-                Stream.concat(
-                                Stream.ofNullable(routed.queue().author()),
-                                Stream.ofNullable(ofPolicy))
-                        .toList();
+    private @Nullable String refusalOfTaps(
+            String queue, StoredMessage stored, List<RouteAuthor> authors) {
         if (authors.isEmpty() && !TapFilter.withoutRights(host, queue).test(stored)) {
             return "a binding taps another queue or exchange, and the route is from a release that"
                     + " did not record its author";

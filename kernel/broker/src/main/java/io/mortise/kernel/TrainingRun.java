@@ -5,12 +5,13 @@ package io.mortise.kernel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.plugin.PluginWarmUp;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.protocol.WarmUpClient;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -46,11 +47,16 @@ final class TrainingRun {
 
     private static String exchange(EmbeddedBroker broker, String protocol, int messages)
             throws IOException {
-        try {
-            OptionalInt received = broker.exchangeMessages("protocol-" + protocol, messages);
-            return received.isPresent()
-                    ? protocol + ": " + received.getAsInt() + " messages sent and received"
-                    : protocol + ": no such listener";
+        WarmUpClient client =
+                new PluginWarmUp(broker.plugins()).clients().get("protocol-" + protocol);
+        if (client == null) {
+            return protocol + ": no such listener";
+        }
+        try (var dialer = broker.newDialer()) {
+            return protocol
+                    + ": "
+                    + client.exchangeMessages(dialer, messages)
+                    + " messages sent and received";
         } catch (IOException failed) {
             throw new IOException("listener '" + protocol + "': " + failed, failed);
         }

@@ -12,14 +12,12 @@ import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.listener.InProcessDialer;
 import io.mortise.kernel.plugin.PluginHost;
-import io.mortise.kernel.plugin.PluginWarmUp;
 import io.mortise.kernel.plugin.PresentPlugins;
 import io.mortise.kernel.runtime.Heap;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
-import io.mortise.spi.protocol.WarmUpClient;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 
@@ -32,7 +30,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -156,20 +153,9 @@ public final class EmbeddedBroker implements AutoCloseable {
                         + lifecycle.get().listeners().endpoints());
     }
 
-    /**
-     * Lets the {@link WarmUpClient} of a protocol plugin exchange messages with this broker. The
-     * client's topics and queues remain.
-     *
-     * @return the number of messages that it has received, or nothing if no such client runs
-     */
-    public OptionalInt exchangeMessages(String pluginId, int messages) throws IOException {
-        WarmUpClient client = new PluginWarmUp(plugins()).clients().get(pluginId);
-        if (client == null) {
-            return OptionalInt.empty();
-        }
-        try (var dialer = new InProcessDialer(lifecycle.get().listeners())) {
-            return OptionalInt.of(client.exchangeMessages(dialer, messages));
-        }
+    /** Returns a new dialer for the clients of the training run. It is not part of the API. */
+    public InProcessDialer newDialer() {
+        return new InProcessDialer(lifecycle.get().listeners());
     }
 
     /**

@@ -35,7 +35,7 @@ class FeaturesTest {
             textBlock =
                     """
                     cluster | cluster: {peers: ['0@127.0.0.1:9100', '1@127.0.0.1:9110', '2@127.0.0.1:9120']}
-                    cluster | metadata: {carrier: ratis, peers: ['0@127.0.0.1:9100']}
+                    cluster | metadata: {carrier: ratis, peers: ['0@127.0.0.1:9100'], clusterId: abcdefghijklmnopqrstuv}
                     remote  | remoteStorage: {store: directory}
                     """)
     void settingsNameTheFeatureThatTheyNeed(String feature, String yaml) throws Exception {

@@ -71,19 +71,24 @@ class RocksKillTest {
         return logs;
     }
 
-    /** Appends one batch to each log, forces, says so, for ever. */
+    /**
+     * Brings all logs to the same next end offset, forces them and prints that offset, until the
+     * process is killed. A kill can leave a part of a round in the first logs, which therefore skip
+     * the first round after it.
+     */
     public static void main(String[] arguments) throws Exception {
         StorageEngine engine =
                 open(Path.of(arguments[0]), new VirtualThreadScheduler("rocks-child"));
         List<LogStorage> logs = logs(engine);
-        while (true) {
+        for (long base = logs.getLast().endOffset(); ; base++) {
             for (LogStorage log : logs) {
-                long base = log.endOffset();
-                TestBatches.append(log, EPOCH, 1, (int) (base * 37 % 900), base);
+                if (log.endOffset() == base) {
+                    TestBatches.append(log, EPOCH, 1, (int) (base * 37 % 900), base);
+                }
             }
             engine.flush();
             engine.force();
-            System.out.println(logs.getLast().endOffset());
+            System.out.println(base + 1);
             System.out.flush();
         }
     }

@@ -23,6 +23,10 @@
         <module>bom</module>
         <module>spi</module>
         <module>kernel</module>
+        <module>modules/connectors</module>
+        <module>modules/remote</module>
+        <module>modules/ingest</module>
+        <module>modules/journal</module>
         <module>plugins</module>
         <module>plugins/lib/connections</module>
         <module>plugins/lib/drivers</module>

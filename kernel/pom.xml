@@ -30,10 +30,6 @@
         <module>cluster</module>
         <module>security</module>
         <module>admin</module>
-        <module>connectors</module>
-        <module>remote</module>
-        <module>ingest</module>
-        <module>journal</module>
         <module>broker</module>
     </modules>
 

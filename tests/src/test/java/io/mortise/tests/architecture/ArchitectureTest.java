@@ -77,6 +77,8 @@ final class ArchitectureTest {
                                     "io.mortise.connector.kafka.PemStores",
                                     "io.mortise.connector.pulsar.TrustFile")
                             ::contains,
+                    "reads the files that the secret references of connectors name (ADR 114)",
+                    "io.mortise.kernel.connector.settings.ConfinedFiles"::equals,
                     "files are the other system",
                     in("io.mortise.connector.file").or(in("io.mortise.storage.directory")),
                     "reads conf/ and sets the signal handler before there is a broker",
@@ -100,13 +102,6 @@ final class ArchitectureTest {
     private static final Map<String, String> REPLACED_CLASSES =
             Map.of("plugins/connector-iceberg", "org.apache.iceberg.util.ThreadPools");
 
-    private static final List<String> OPTIONAL_MODULES =
-            List.of(
-                    "io.mortise.kernel.connector.",
-                    "io.mortise.kernel.remote.",
-                    "io.mortise.kernel.ingest.",
-                    "io.mortise.kernel.journal.");
-
     private static final int MAX_CLASS_CYCLE = 10;
 
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");
@@ -122,7 +117,7 @@ final class ArchitectureTest {
                 MODULE.matcher(Files.readString(ROOT.resolve("pom.xml")))
                         .results()
                         .map(it -> it.group(1))
-                        .filter(it -> !NO_ROOMS.contains(it))
+                        .filter(it -> !NO_ROOMS.contains(it) && !it.startsWith("modules/"))
                         .filter(it -> !it.startsWith("plugins/") || hasCode(it))
                         .toList();
         assertThat(rooms()).extracting(Room::folder).containsExactlyInAnyOrderElementsOf(modules);
@@ -168,17 +163,16 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theKernelDoesNotUseItsOptionalModules() throws IOException {
-        List<CompiledClass> required =
-                kernelClasses().stream()
-                        .filter(
-                                it ->
-                                        OPTIONAL_MODULES.stream()
-                                                .noneMatch((it.packageName() + ".")::startsWith))
-                        .toList();
-        assertThat(OPTIONAL_MODULES)
+    void theKernelImportsNothingFromTheOptionalModules() throws IOException {
+        List<CompiledClass> kernel = classesOf(modulesOf(ROOT.resolve("kernel")));
+        assertThat(classesOf(optionalModules()).stream().map(CompiledClass::packageName).distinct())
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(
+                        kernel.stream().map(CompiledClass::packageName).toList())
                 .allSatisfy(
-                        it -> assertThat(Rules.libraryOnlyIn(it, Set.of(), required)).isEmpty());
+                        it ->
+                                assertThat(Rules.libraryOnlyIn(it + ".", Set.of(), kernel))
+                                        .isEmpty());
     }
 
     private static List<CompiledClass> kernelClasses() throws IOException {
@@ -268,10 +262,25 @@ final class ArchitectureTest {
         return name -> name.startsWith(packageName + ".");
     }
 
-    /** Fails rather than judging nothing: a module with sources must have been compiled. */
+    /** The kernel's modules and the optional ones are judged as one. */
     private static List<CompiledClass> classesOf(Room room) throws IOException {
+        var modules = new ArrayList<>(modulesOf(ROOT.resolve(room.folder())));
+        if (room.folder().equals("kernel")) {
+            modules.addAll(optionalModules());
+        }
+        return classesOf(modules);
+    }
+
+    private static List<Path> optionalModules() throws IOException {
+        return modulesOf(ROOT).stream()
+                .filter(it -> it.startsWith(ROOT.resolve("modules")))
+                .toList();
+    }
+
+    /** Fails rather than judging nothing: a module with sources must have been compiled. */
+    private static List<CompiledClass> classesOf(List<Path> modules) throws IOException {
         var all = new ArrayList<CompiledClass>();
-        for (Path module : modulesOf(ROOT.resolve(room.folder()))) {
+        for (Path module : modules) {
             List<CompiledClass> classes = CompiledClass.under(module.resolve("target/classes"));
             if (Files.isDirectory(module.resolve("src/main/java"))) {
                 assertThat(classes).as("compiled classes of %s", module).isNotEmpty();
@@ -281,7 +290,6 @@ final class ArchitectureTest {
         return all;
     }
 
-    /** The kernel consists of several; they are judged as one. */
     private static List<Path> modulesOf(Path folder) throws IOException {
         if (Files.isDirectory(folder.resolve("src"))) {
             return List.of(folder);

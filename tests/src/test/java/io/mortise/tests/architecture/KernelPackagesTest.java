@@ -46,7 +46,7 @@ final class KernelPackagesTest {
         }
         sources =
                 SourceTree.read(Set.of(".java")).entrySet().stream()
-                        .filter(it -> it.getKey().matches("kernel/.*src/main/java/.*"))
+                        .filter(it -> it.getKey().matches("(kernel|modules)/.*src/main/java/.*"))
                         .map(Map.Entry::getValue)
                         .toList();
     }

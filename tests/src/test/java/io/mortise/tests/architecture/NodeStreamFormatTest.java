@@ -105,7 +105,7 @@ final class NodeStreamFormatTest {
     void everyBodyAndEveryKindOfRequestIsStored() throws Exception {
         Set<String> types = new TreeSet<>();
         for (Map.Entry<String, String> file : SourceTree.read(Set.of(".java")).entrySet()) {
-            if (file.getKey().matches("kernel/.*/src/main/.*")
+            if (file.getKey().matches("(kernel|modules)/.*/src/main/.*")
                     && file.getValue().contains("void write(ByteBuf out)")) {
                 Class<?> outer =
                         Class.forName(

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * a wrong answer, such as "this node leads every partition".
  */
 final class SpiDefaultsTest {
-    private static final Path KERNEL = Path.of(System.getProperty("mortise.root"), "kernel");
     private static final String PROVIDER_TYPE = "Lorg/osgi/annotation/versioning/ProviderType;";
 
     /**
@@ -67,8 +66,9 @@ final class SpiDefaultsTest {
 
     private static List<Class<?>> concreteKernelClasses() throws Exception {
         List<Class<?>> types = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(KERNEL)) {
-            for (Path module : modules.toList()) {
+        try (Stream<Path> kernel = Files.list(SourceTree.ROOT.resolve("kernel"));
+                Stream<Path> optional = Files.list(SourceTree.ROOT.resolve("modules"))) {
+            for (Path module : Stream.concat(kernel, optional).toList()) {
                 for (CompiledClass compiled :
                         CompiledClass.under(module.resolve("target/classes"))) {
                     types.add(

@@ -26,6 +26,7 @@ final class MetricScanner {
 
     static Inventory scan(Path root, IdleBroker broker) throws IOException, InterruptedException {
         List<String> sources = new ArrayList<>(new BuiltModule(root.resolve("kernel")).sources());
+        sources.addAll(new BuiltModule(root.resolve("modules")).sources());
         sources.addAll(new BuiltModule(root.resolve("plugins")).sources());
         return scan(
                 broker.get("/metrics"), Files.readString(root.resolve("docs/metrics.md")), sources);

@@ -31,7 +31,8 @@ final class SourceTreeTest {
         copy(".ci/build");
         write("distribution/pom.xml", "<parent>\n  <version>9.1</version>\n</parent>\n");
         write("pom.xml", "");
-        for (String folder : List.of(".mvn", "spi", "kernel", "plugins", "manifest", "cli")) {
+        for (String folder :
+                List.of(".mvn", "spi", "kernel", "modules", "plugins", "manifest", "cli")) {
             Files.createDirectories(tree.resolve(folder));
         }
         built("9.1");

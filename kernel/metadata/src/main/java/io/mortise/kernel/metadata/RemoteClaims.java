@@ -36,7 +36,7 @@ public record RemoteClaims(
         return read(image, NAME, RemoteClaims.class, new RemoteClaims(List.of(), false, 0, 0));
     }
 
-    static <T> T read(MetadataImage image, String name, Class<T> type, T absent) {
+    public static <T> T read(MetadataImage image, String name, Class<T> type, T absent) {
         String text = image.definitions().find(new DefinitionKey(OWNER, name));
         try {
             return text == null ? absent : JSON.readValue(text, type);
@@ -49,7 +49,7 @@ public record RemoteClaims(
         return write(NAME, this);
     }
 
-    static MetadataRecord write(String name, Object value) {
+    public static MetadataRecord write(String name, Object value) {
         return new DefinitionPut(OWNER, name, JSON.valueToTree(value).toString());
     }
 }

@@ -91,7 +91,7 @@ public final class CommitOrder {
      * Returns the offset of the first skipped batch that the reader may rewind to, or {@link
      * Long#MAX_VALUE} if there is none.
      */
-    long firstPassed() {
+    public long firstPassed() {
         return passed.values().stream().mapToLong(it -> it.next(0)).min().orElse(Long.MAX_VALUE);
     }
 

@@ -273,6 +273,33 @@ class DeadLetterRightsTest extends TenantFixture {
     }
 
     @Test
+    void aRouteForwardsNothingOfAnExchangeThatItsAuthorIsDenied() throws Exception {
+        Account boss = tenant("sluice");
+        Account clerk = clerk("sluice");
+        try (var log = new CapturedLog();
+                Connection owner = boss.amqp(broker);
+                Connection connection = clerk.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            channel.queueDeclare("loot", true, false, false, Map.of());
+            Channel relay = relay(connection, "relay", "", "loot");
+            for (String exchange : List.of("wages", "news")) {
+                channel.exchangeDeclare(exchange, "fanout", true);
+                relay.queueBind("relay", exchange, "");
+            }
+            addRule(clerk, "--deny --operation read --resource exchange wages");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(connection, "loot", true, letters);
+
+            publish(channel, "wages", "", "secret");
+            awaitWarning(log, "user 'clerk@sluice' is denied to read exchange 'wages'");
+            publish(channel, "news", "", "open");
+
+            Await.until("the dead letter", () -> !letters.isEmpty());
+            assertThat(letters).containsExactly("open");
+        }
+    }
+
+    @Test
     void anExportNamesTheRestrictionOfAPolicy() throws Exception {
         tenant("gate");
         Account root = new Account("keeper", "default").create(broker, "administrator");

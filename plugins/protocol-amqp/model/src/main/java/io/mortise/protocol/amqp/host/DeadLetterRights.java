@@ -6,6 +6,7 @@ import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;
+import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
@@ -51,7 +52,8 @@ public final class DeadLetterRights {
     private final Map<Operation, Predicate<String>> denials = new EnumMap<>(Operation.class);
     private long denialsVersion = -1;
     private @Nullable Predicate<String> queueDenials;
-    private long queueDenialsVersion = -1;
+    private @Nullable Predicate<String> exchangeDenials;
+    private long sourceDenialsVersion = -1;
 
     private DeadLetterRights(
             ProtocolContext context,
@@ -173,17 +175,29 @@ public final class DeadLetterRights {
                 : null;
     }
 
-    /** Checks the queue in which a letter has died. A route must not reveal a denied one. */
-    @Nullable String refusalOfSource(String queue) {
+    /** Checks the queue in which a letter has died, and the exchanges that it came from. */
+    @Nullable String refusalOfSource(String queue, DeadLetter letter) {
         long version = security.version();
-        if (version != queueDenialsVersion) {
-            queueDenialsVersion = version;
+        if (version != sourceDenialsVersion) {
+            sourceDenialsVersion = version;
             queueDenials =
                     security.denials(user, host, Operation.READ, ResourceType.QUEUE, _ -> true);
+            exchangeDenials =
+                    security.denials(user, host, Operation.READ, ResourceType.EXCHANGE, _ -> true);
         }
-        return queueDenials != null && queueDenials.test(queue)
-                ? "user '%s' is denied to read this queue".formatted(user.name())
-                : null;
+        if (queueDenials != null && queueDenials.test(queue)) {
+            return "user '%s' is denied to read this queue".formatted(user.name());
+        }
+        return exchangeDenials == null
+                ? null
+                : letter.exchanges().stream()
+                        .filter(exchangeDenials)
+                        .map(
+                                it ->
+                                        "user '%s' is denied to read exchange '%s'"
+                                                .formatted(user.name(), it))
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Checks the addresses in {@code amq.topic} from which a letter that enters a topic came. */

@@ -85,7 +85,7 @@ final class RouteCheck {
         }
         String queue = routed.queue().name();
         for (RouteAuthor author : authors) {
-            String refusal = rightsOf(author).refusalOfSource(queue);
+            String refusal = rightsOf(author).refusalOfSource(queue, routed.letter());
             if (refusal != null) {
                 return refusal;
             }

@@ -83,6 +83,13 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
                 .toList();
     }
 
+    /**
+     * Returns the exchanges, except the default one, from which the message has entered a queue.
+     */
+    public List<String> exchanges() {
+        return Deaths.exchanges(properties.headers());
+    }
+
     /** Returns the queues in which a borrowed message has died, or none if it is no dead letter. */
     public static List<String> formerQueues(OutboundMapping mapping, StoredMessage stored) {
         ByteBuf keys = stored.reserved(HeaderNames.AMQP_KEYS.charAt(2));

@@ -143,6 +143,14 @@ public final class Deaths {
                 .toList();
     }
 
+    /** Returns the exchanges, except the default one, from which a message has entered a queue. */
+    static List<String> exchanges(FieldTable headers) {
+        return all(headers).stream()
+                .flatMap(death -> Stream.ofNullable(text(death, "exchange")))
+                .filter(exchange -> !exchange.isEmpty())
+                .toList();
+    }
+
     /** A death, with the exchange and routing keys by which the message reached the queue. */
     record Latest(ProtocolQueues.Death death, String exchange, List<String> routingKeys) {}
 

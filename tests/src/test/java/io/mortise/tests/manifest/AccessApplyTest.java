@@ -16,6 +16,7 @@ import io.mortise.manifest.client.HttpAdminApi;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
@@ -180,16 +181,11 @@ final class AccessApplyTest extends TenantFixture {
                         "operatorPolicies[0]: the request concerns the whole broker",
                         "tenants[0].name: the request concerns the whole broker",
                         "tenants[1].name: user 'app@rights' can only use its own tenant");
-        assertThat(
-                        runAs(
-                                        "dev@$T",
-                                        "apply "
-                                                + file(
-                                                        "queues: [{name: dev-a, arguments:"
-                                                            + " {x-dead-letter-exchange: lost}},"
-                                                            + " {name: work}]"))
-                                .exits(2)
-                                .err())
+        Path queues =
+                file(
+                        "queues: [{name: dev-a, arguments: {x-dead-letter-exchange: lost}}, {name:"
+                                + " work}]");
+        assertThat(runAs("dev@$T", "apply " + queues).exits(2).err().replace(queues.toString(), ""))
                 .contains("write the exchange 'lost'", "configure the queue 'work'")
                 .doesNotContain("100");
         assertThat(runAs("ada", "apply " + broker.file(fresh)).exits(2).err())

@@ -154,7 +154,7 @@ public final class GroupOffsets {
      * Deletes a group's offsets. The stage completes when the deletion is {@linkplain #durable
      * durable}.
      */
-    CompletionStage<Void> forget(GroupId group) {
+    public CompletionStage<Void> forget(GroupId group) {
         all(group).keySet().forEach(queue -> change(new Key(group, queue), -1));
         groups.remove(group, Map.of());
         return durable();

@@ -54,6 +54,7 @@ final class PopQueue {
     // Guarded by this object.
     private QueueOptions options;
     private long orderedUntilMillis;
+    private boolean deleted;
 
     /**
      * Creates the queue. Must be called on {@code loop}, which then also moves the dead letters.
@@ -314,18 +315,22 @@ final class PopQueue {
     void commitIfMoved() {
         if (moved) {
             moved = false;
-            kernel.positions(services.context().scheduler()::execute)
-                    .thenAccept(
-                            all ->
-                                    all.forEach(
-                                            at ->
-                                                    services.offsets()
-                                                            .commit(
-                                                                    group,
-                                                                    topic,
-                                                                    at.partition(),
-                                                                    at.firstUnsettled())));
+            kernel.positions(services.context().scheduler()::execute).thenAccept(this::commit);
         }
+    }
+
+    private synchronized void commit(List<TopicQueue.Position> positions) {
+        if (!deleted) {
+            positions.forEach(
+                    at ->
+                            services.offsets()
+                                    .commit(group, topic, at.partition(), at.firstUnsettled()));
+        }
+    }
+
+    /** Prevents further commits, also of positions that have been requested already. */
+    synchronized void markDeleted() {
+        deleted = true;
     }
 
     /** See {@link PopQueues#beginStop}. */

@@ -331,18 +331,27 @@ public final class PopQueues implements Registration {
     }
 
     private CompletionStage<?> delete(GroupId group) {
-        open.keySet().removeIf(key -> key.group.equals(group));
+        open.forEach(
+                (key, opening) -> {
+                    if (key.group.equals(group) && open.remove(key, opening)) {
+                        opening.thenAccept(PopQueue::markDeleted);
+                    }
+                });
+        // A periodic commit may have restored the offsets that the deletion has just removed.
+        CompletionStage<Void> forgotten = services.offsets().forget(group);
         return CompletableFuture.allOf(
-                kernel.all(group.tenant()).stream()
-                        .filter(queue -> queue.spec().name().startsWith(prefix(group)))
-                        .map(
-                                queue ->
-                                        queue.delete(
-                                                        false,
-                                                        false,
-                                                        services.context().scheduler()::execute)
-                                                .toCompletableFuture())
-                        .toArray(CompletableFuture<?>[]::new));
+                        kernel.all(group.tenant()).stream()
+                                .filter(queue -> queue.spec().name().startsWith(prefix(group)))
+                                .map(
+                                        queue ->
+                                                queue.delete(
+                                                                false,
+                                                                false,
+                                                                services.context().scheduler()
+                                                                        ::execute)
+                                                        .toCompletableFuture())
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> forgotten);
     }
 
     private void commit() {

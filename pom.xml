@@ -24,6 +24,7 @@
         <module>spi</module>
         <module>kernel</module>
         <module>modules/connectors</module>
+        <module>modules/operations</module>
         <module>modules/remote</module>
         <module>modules/ingest</module>
         <module>modules/journal</module>
@@ -343,6 +344,11 @@
                 <artifactId>mortise-kernel-connectors</artifactId>
                 <version>${mortise.version}</version>
                 <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-operations</artifactId>
+                <version>${mortise.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>

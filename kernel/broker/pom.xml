@@ -29,6 +29,11 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-operations</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-remote</artifactId>
             <scope>runtime</scope>
         </dependency>

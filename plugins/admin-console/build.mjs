@@ -6,11 +6,14 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
+import { createRequire } from "node:module";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 
 const PAGES = "target/web/console";
-const OPENAPI = "../../kernel/admin/src/main/resources/io/mortise/kernel/admin/openapi.yaml";
+const KERNEL_API = "../../kernel/admin/src/main/resources/io/mortise/kernel/admin/openapi.yaml";
+const MODULES = "../../modules";
+const OPENAPI = "target/api/openapi.json";
 const API_TYPES = "target/api/openapi.d.ts";
 const MAX_GZIP_BYTES = 250_000;
 const LICENCES = ["Apache-2.0", "MIT", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0"];
@@ -47,6 +50,31 @@ function unlessCurrent(stamp, inputs, step) {
   fs.rmSync(stamp, { force: true });
   step();
   fs.writeFileSync(stamp, digest);
+}
+
+function apiFragments() {
+  return fs
+    .readdirSync(MODULES)
+    .map((name) => path.join(MODULES, name, "src/main/resources"))
+    .filter((folder) => fs.existsSync(folder))
+    .flatMap(filesBelow)
+    .filter((file) => path.basename(file) === "openapi.yaml");
+}
+
+/** Adds a fragment to the objects and arrays of a document, as the broker does. */
+function merge(document, fragment) {
+  if (Array.isArray(document)) return [...document, ...fragment];
+  if (typeof document !== "object") return fragment;
+  for (const [key, value] of Object.entries(fragment)) document[key] = merge(document[key], value);
+  return document;
+}
+
+function writeApiTypes(documents) {
+  const yaml = createRequire(path.resolve("api-types/package.json"))("js-yaml");
+  const union = documents.map((file) => yaml.load(fs.readFileSync(file, "utf8"))).reduce(merge);
+  fs.mkdirSync(path.dirname(OPENAPI), { recursive: true });
+  fs.writeFileSync(OPENAPI, JSON.stringify(union));
+  run("api-types/node_modules/.bin/openapi-typescript", OPENAPI, "--default-non-nullable=false", "--output", API_TYPES);
 }
 
 /** Every file counts as the first load: the console is one script and one style sheet. */
@@ -86,9 +114,8 @@ const generatorFiles = packageFiles.map((it) => `api-types/${it}`);
 unlessCurrent("api-types/node_modules/.installed", generatorFiles, () =>
   run("npm", "ci", "--prefix=api-types", "--include=dev", "--prefer-offline"),
 );
-unlessCurrent("target/api/built", [...generatorFiles, OPENAPI], () =>
-  run("api-types/node_modules/.bin/openapi-typescript", OPENAPI, "--default-non-nullable=false", "--output", API_TYPES),
-);
+const apiFiles = [KERNEL_API, ...apiFragments()];
+unlessCurrent("target/api/built", [...generatorFiles, ...apiFiles], () => writeApiTypes(apiFiles));
 unlessCurrent(
   "target/web/built",
   [...packageFiles, API_TYPES, "build.mjs", "tsconfig.json", "vite.config.js", ...filesBelow("src/main/web")],

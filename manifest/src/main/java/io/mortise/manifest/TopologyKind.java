@@ -28,7 +28,7 @@ abstract class TopologyKind implements Kind {
             api.get("/topology/exchanges?limit=1");
             return null;
         } catch (ApiException refused) {
-            if (refused.status() != 404) {
+            if (refused.status() != 404 && !refused.reason().equals("UNSUPPORTED")) {
                 throw refused;
             }
             String message = String.valueOf(refused.getMessage());

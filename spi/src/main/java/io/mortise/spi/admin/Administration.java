@@ -41,6 +41,14 @@ public interface Administration {
     }
 
     /**
+     * Returns true if the addressed node answers a path itself, such as {@code /api/v1/profile}.
+     * Such a request must not be {@linkplain PassiveAdminContext#relay relayed}. Does not block.
+     */
+    default boolean isNodeRoute(String path) {
+        return false;
+    }
+
+    /**
      * Returns true if the given token is the admin token, whose bearer acts as {@link
      * Caller#OWNER}. The comparison takes constant time.
      */

@@ -21,8 +21,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface PassiveAdminContext extends PluginContext {
     /**
-     * Returns what this node answers itself: its health, its metrics, its profile, and {@code GET
-     * /api/v1/cluster}. It refuses other requests with status 503, and has no login sessions.
+     * Returns what this node answers itself: its health, its metrics, and its {@linkplain
+     * Administration#isNodeRoute node routes}. It refuses other requests with status 503, and has
+     * no login sessions.
      */
     Administration administration();
 

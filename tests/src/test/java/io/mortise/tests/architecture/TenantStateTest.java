@@ -86,7 +86,7 @@ final class TenantStateTest {
         SourceTree.read(Set.of(".java"))
                 .forEach(
                         (path, text) -> {
-                            if (path.matches("(kernel|plugins)/.*/src/main/.*")
+                            if (path.matches("(kernel|modules|plugins)/.*/src/main/.*")
                                     && STORES.matcher(text).find()) {
                                 storing.add(
                                         Path.of(path)

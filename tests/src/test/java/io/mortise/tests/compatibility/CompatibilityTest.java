@@ -4,6 +4,11 @@ package io.mortise.tests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import io.mortise.kernel.node.NodeServices;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,8 +26,11 @@ import java.util.regex.Pattern;
 final class CompatibilityTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
     private static final Path BASELINES = ROOT.resolve("tests/src/test/baseline");
-    static final Path OPENAPI =
-            ROOT.resolve("kernel/admin/src/main/resources/io/mortise/kernel/admin/openapi.yaml");
+
+    /** Returns the OpenAPI document of a broker with all modules. */
+    static JsonNode openApi() {
+        return new NodeServices().openApi().read();
+    }
 
     @Test
     void onlyDocumentedCorrectionsBreakTheLastRelease(@TempDir Path folder) throws Exception {
@@ -45,7 +53,7 @@ final class CompatibilityTest {
         breaks.addAll(
                 OpenApiComparison.breaks(
                         Files.readString(baseline.resolve("openapi.yaml")),
-                        Files.readString(OPENAPI)));
+                        new YAMLMapper().writeValueAsString(openApi())));
         for (var entry : inventories.entrySet()) {
             breaks.addAll(
                     entry.getValue()
@@ -92,7 +100,7 @@ final class CompatibilityTest {
         for (var entry : inventories.entrySet()) {
             Files.writeString(baseline.resolve(entry.getKey()), entry.getValue().toString());
         }
-        Files.copy(OPENAPI, baseline.resolve("openapi.yaml"));
+        new YAMLMapper().writeValue(baseline.resolve("openapi.yaml").toFile(), openApi());
         Files.writeString(
                 baseline.resolve("corrections.txt"),
                 """

@@ -5,7 +5,6 @@ package io.mortise.tests.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,7 @@ final class ReferencePagesTest {
 
     @Test
     void routes() throws IOException {
-        JsonNode api = new YAMLMapper().readTree(CompatibilityTest.OPENAPI.toFile());
+        JsonNode api = CompatibilityTest.openApi();
         ReferencePage page = RouteReference.of(api);
         assertThat(page.toString().lines().filter(it -> it.startsWith("### ")))
                 .as("operations with a declared tag")

@@ -19,7 +19,7 @@ final class RouteReference {
     private final ReferencePage page =
             new ReferencePage(
                     "HTTP routes",
-                    "`openapi.yaml`",
+                    "the files `openapi.yaml`",
                     "Paths are below `/api/v1`. [HTTP API](../administration/http-api.md) explains"
                         + " logins, paging and errors. `GET /api/v1/openapi.json` has the complete"
                         + " schemas of requests and responses.");

@@ -95,6 +95,9 @@ class AssembledBrokerTest {
                     .hasMessageContaining(absent("connectors"));
             assertThatThrownBy(() -> broker.command("remote", "status"))
                     .hasMessageContaining(absent("remote"));
+            assertThatThrownBy(() -> broker.command("queue", "list"))
+                    .hasMessageContaining(absent("operations"));
+            assertThat(broker.command("topic", "describe", "orders")).contains("orders");
             for (var plugin :
                     Map.of("connector-jdbc", "connectors", "storage-directory", "remote")
                             .entrySet()) {
@@ -122,6 +125,7 @@ class AssembledBrokerTest {
                     """
                     cluster | cluster: {peers: ['0@127.0.0.1:9100', '1@127.0.0.1:9110', '2@127.0.0.1:9120']}
                     remote  | remoteStorage: {store: directory}
+                    operations | monitoring: {sysIntervalSeconds: 5}
                     """)
     void settingsOfAbsentFeaturesAreRefused(String feature, String config, @TempDir Path folder)
             throws Exception {
@@ -133,12 +137,31 @@ class AssembledBrokerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "operations, operations",
+        "remote, remote",
+        "ingest, cluster ingest remote",
+        "journal, cluster ingest journal remote"
+    })
+    void eachFeatureStartsWithOnlyItsRequirements(
+            String feature, String expected, @TempDir Path folder) throws Exception {
+        try (var broker = new BrokerProcess(smallWith(feature), folder, "").start()) {
+            publish(broker, "tea");
+
+            String listed =
+                    broker.command("status").replaceAll("(?s).*features +([^\\n]*).*", "$1");
+            assertThat(listed.split(",? +", -1)).containsExactlyInAnyOrder(expected.split(" ", -1));
+            assertThat(broker.log()).doesNotContain("NoClassDefFoundError", "SEVERE");
+        }
+    }
+
     @Test
     void storedConnectorsWaitForTheirFeature(@TempDir Path folder) throws Exception {
-        Path complete = smallWith("connector-copy");
+        Path complete = smallWith("connector-copy,operations");
         Path backup = folder.resolve("backup");
         try (var broker = new BrokerProcess(complete, folder, "").start()) {
-            assertThat(broker.command("status")).contains("features  connectors\n");
+            assertThat(broker.command("status")).contains("features  connectors, operations\n");
             publish(broker, "tea");
             broker.command(CREATE_CONNECTOR);
             broker.command("backup", "create", backup.toString());
@@ -168,7 +191,7 @@ class AssembledBrokerTest {
 
     @Test
     void tieredRecordsWaitForTheirFeature(@TempDir Path folder) throws Exception {
-        Path complete = smallWith("storage-directory");
+        Path complete = smallWith("storage-directory,operations");
         String store =
                 "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
                         .formatted(Files.createDirectory(folder.resolve("bucket")));
@@ -202,8 +225,8 @@ class AssembledBrokerTest {
     @Test
     void anAssembledClusterFailsOverAndProtectsAMemberThatLacksAFeature(@TempDir Path folder)
             throws Exception {
-        Path plain = smallWith("cluster");
-        Path complete = smallWith("cluster,connector-copy");
+        Path plain = smallWith("cluster,operations");
+        Path complete = smallWith("cluster,connector-copy,operations");
         try (var cluster = new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 4000")) {
             IntStream.range(0, 3).forEach(id -> cluster.node(id).installFrom(complete));
             int active = cluster.start().awaitInSync();
@@ -223,6 +246,36 @@ class AssembledBrokerTest {
         }
     }
 
+    @Test
+    void journalGroupsWaitForTheirFeature(@TempDir Path folder) throws Exception {
+        Path complete = smallWith("journal,storage-directory,operations");
+        String store =
+                "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
+                        .formatted(Files.createDirectory(folder.resolve("bucket")));
+        try (var cluster = new ClusterProcesses(folder, 3, store, "electionTimeoutMillis: 4000")) {
+            cluster.addGroup(1);
+            IntStream.range(0, 6).forEach(id -> cluster.node(id).installFrom(complete));
+            cluster.start().awaitGroups(1);
+            publish(cluster.node(cluster.awaitInSync()), "tea");
+            cluster.killAll();
+            Path lacking = smallWith("ingest,storage-directory");
+            IntStream.range(0, 3).forEach(id -> cluster.node(id).installFrom(lacking));
+            for (int id = 0; id < 3; id++) {
+                cluster.restart(id);
+            }
+
+            cluster.await(
+                    "the refusal",
+                    () -> cluster.logs().contains("uses journal groups, but " + absent("journal")));
+
+            cluster.killAll();
+            IntStream.range(0, 3).forEach(id -> cluster.node(id).installFrom(complete));
+            cluster.start().awaitGroups(1);
+            assertThat(read(cluster.node(cluster.awaitActive()))).contains("tea");
+        }
+    }
+
+    /** Needs the feature operations. */
     private static String read(BrokerProcess broker) throws IOException {
         return broker.command("consume", "orders", "--from-beginning", "--max-messages", "1");
     }

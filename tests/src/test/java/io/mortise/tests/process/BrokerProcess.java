@@ -100,7 +100,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /** Copies the distribution without its AOT cache and its optional connectors. */
-    static Path copyWithoutCache(Path copy) throws IOException {
+    public static Path copyWithoutCache(Path copy) throws IOException {
         Path built = distribution();
         for (String part : List.of("bin", "conf", "lib/cli", "lib/kernel", "plugins")) {
             Path folder = Files.createDirectories(copy.resolve(part));

@@ -55,8 +55,12 @@ public final class AdminCall {
         this.idle = idle;
     }
 
+    Request request() {
+        return request;
+    }
+
     /** Runs a long wait, during which other requests may use this one's {@link WorkingMemory}. */
-    void idle(Runnable wait) {
+    public void idle(Runnable wait) {
         idle.accept(wait);
     }
 
@@ -110,7 +114,7 @@ public final class AdminCall {
     }
 
     /** Returns true if the caller may see the clients of the request's tenant. */
-    boolean seesClients() {
+    public boolean seesClients() {
         return rights.allowInTenant(tenant(), Operation.DESCRIBE, CallerRights.BROKER);
     }
 
@@ -118,7 +122,7 @@ public final class AdminCall {
      * Returns the caller's principal in the request's tenant, or refuses the request if it has
      * none.
      */
-    Principal principal() {
+    public Principal principal() {
         Principal principal = rights.in(tenant());
         if (principal == null) {
             throw new RefusedException(
@@ -141,7 +145,7 @@ public final class AdminCall {
     }
 
     /** See {@link Request#traceContext}. */
-    Map<String, String> traceContext() {
+    public Map<String, String> traceContext() {
         return request.traceContext();
     }
 
@@ -469,7 +473,7 @@ public final class AdminCall {
          * Returns an object member with the types of its values: Boolean, Long, Double, String,
          * List, Map or null. It is empty if the member is absent.
          */
-        Map<String, @Nullable Object> table(String name) {
+        public Map<String, @Nullable Object> table(String name) {
             if (has(name) && !node.get(name).isObject()) {
                 throw invalid("'" + name + "' must be an object");
             }

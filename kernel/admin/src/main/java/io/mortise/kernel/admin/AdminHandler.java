@@ -11,7 +11,8 @@ public interface AdminHandler {
      * Handles a request.
      *
      * @return the response body, which is written as JSON: maps, lists, records, numbers or
-     *     strings; null for an empty object
+     *     strings; null for an empty object. The {@code Response} of another node is passed on
+     *     unchanged
      * @throws io.mortise.spi.RefusedException to answer with its reason; any other exception is
      *     treated as a bug
      */

@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.util.Map;
 
 /** Builds the JSON responses of the admin API. */
-final class AdminJson {
+public final class AdminJson {
     /** Bounds the memory of a parsed request, which is many times its bytes if values are small. */
     static final int MAX_REQUEST_TOKENS = 600_000;
 
@@ -40,14 +40,17 @@ final class AdminJson {
 
     private AdminJson() {}
 
-    static Response ok(@Nullable Object body) {
+    public static Response ok(@Nullable Object body) {
         return response(200, body == null ? Map.of() : body);
     }
 
-    static Response refused(Refusal refusal) {
+    public static Response refused(Refusal refusal) {
+        return refused(status(refusal), refusal);
+    }
+
+    public static Response refused(int status, Refusal refusal) {
         return response(
-                status(refusal),
-                Map.of("reason", refusal.reason().name(), "message", refusal.message()));
+                status, Map.of("reason", refusal.reason().name(), "message", refusal.message()));
     }
 
     /**

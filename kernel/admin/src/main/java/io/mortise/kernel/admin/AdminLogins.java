@@ -85,6 +85,15 @@ public final class AdminLogins {
         router.route("POST", "/login-links", Right.CHECKED_BY_HANDLER, this::newLink);
     }
 
+    /** Adds the route of a node that has no sessions, and asks the active node for links. */
+    void addRoutes(AdminRouter router, InactiveNode node) {
+        router.route(
+                "POST",
+                "/login-links",
+                Right.CHECKED_BY_HANDLER,
+                call -> withOwnUrl(node.forward(call.request())));
+    }
+
     /** Returns the users who have a login session. */
     public List<Principal> users() {
         return sessions.users();
@@ -173,8 +182,8 @@ public final class AdminLogins {
     }
 
     private static Outcome refused(Caller nobody, String message) {
-        byte[] body = AdminJson.refused(new Refusal(Reason.NOT_AUTHENTICATED, message)).body();
-        return new Outcome(nobody, new Response(401, body));
+        return new Outcome(
+                nobody, AdminJson.refused(401, new Refusal(Reason.NOT_AUTHENTICATED, message)));
     }
 
     private Object me(AdminCall call) {
@@ -227,7 +236,7 @@ public final class AdminLogins {
     }
 
     /** Makes a login link that the active node has created lead to this node's console, if any. */
-    Response withOwnUrl(Response link) {
+    private Response withOwnUrl(Response link) {
         String url = consoleUrl.get();
         String secret = AdminJson.member(link.body(), "token");
         String expires = AdminJson.member(link.body(), "expires");

@@ -3,7 +3,6 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.config.Features;
-import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -33,11 +32,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
- * Dispatches administrative requests to their handlers, and converts exceptions to error responses.
- * Thread-safe.
+ * Dispatches the administrative requests of a node to their handlers, and converts exceptions to
+ * error responses. Thread-safe.
+ *
+ * <p>A node of every role has a router. On an {@link InactiveNode}, plugins reach only its
+ * {@linkplain #nodeRoute node routes}. The command line also reaches its other routes, and what it
+ * has no route for is forwarded.
  */
 public final class AdminRouter implements Administration {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRouter.class);
@@ -57,56 +59,67 @@ public final class AdminRouter implements Administration {
     private static final List<String> FOLLOWED =
             List.of(ROOT + "/messages", ROOT + "/statistics", ROOT + "/audit");
 
-    private record Route(String method, String[] pattern, Right right, AdminHandler handler) {}
+    private record Route(
+            String method, String[] pattern, Right right, AdminHandler handler, boolean ofNode) {
+        boolean matches(String path) {
+            return match(pattern, path.split("/", -1)) != null;
+        }
+    }
 
+    private final AdminServices services;
+    private final AdminRole role;
     private final Scheduler scheduler;
     private final AdminLogins logins;
     private final RequestAudit audit;
-    private final BrokerSecurity security;
-    private final Supplier<Health> health;
-    private final Supplier<String> metrics;
+    private final UndeclaredParameters undeclared;
     private final List<Route> routes = new CopyOnWriteArrayList<>();
     private final List<AdminResource> resources = new CopyOnWriteArrayList<>();
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicInteger takingTurns = new AtomicInteger();
     private final WorkingMemory memory = new WorkingMemory();
-    private volatile @Nullable String role;
 
-    /**
-     * Creates a router with the routes for health, logins, the audit log and the OpenAPI document.
-     *
-     * @param security authorizes all callers except the owner
-     * @param metrics supplies the metrics in Prometheus' text format
-     */
-    public AdminRouter(
-            Scheduler scheduler,
-            AdminLogins logins,
-            RequestAudit audit,
-            BrokerSecurity security,
-            Supplier<Health> health,
-            Supplier<String> metrics) {
-        this.scheduler = scheduler;
-        this.logins = logins;
-        this.audit = audit;
-        this.security = security;
-        this.health = health;
-        this.metrics = metrics;
+    /** Creates a router with the routes that need no more than its arguments. */
+    public AdminRouter(AdminServices services, AdminRole role) {
+        this.services = services;
+        this.role = role;
+        this.scheduler = services.scheduler();
+        this.logins = services.logins();
+        this.audit = services.audit();
+        this.undeclared = new UndeclaredParameters(services.document());
         route("GET", "/health", Right.CHECKED_BY_HANDLER, call -> healthFor(call.rights()));
-        route("GET", "/openapi.json", Right.CHECKED_BY_HANDLER, _ -> OpenApiDocument.read());
-        logins.addRoutes(this);
-        audit.addRoutes(this);
+        if (role instanceof InactiveNode node) {
+            logins.addRoutes(this, node);
+            BackupRoutes.addRefusal(this, node);
+        } else {
+            route(
+                    "GET",
+                    "/openapi.json",
+                    Right.CHECKED_BY_HANDLER,
+                    _ -> services.document().read());
+            logins.addRoutes(this);
+            audit.addRoutes(this);
+        }
     }
 
     /**
-     * Adds a route.
+     * Adds a route that the active node answers for all nodes. On another node, it only keeps the
+     * command line's request from being forwarded.
      *
      * @param pattern the path below {@code /api/v1}, in which {@code {name}} is a variable segment,
      *     as in {@code /topics/{name}}
      */
-    public Registration route(String method, String pattern, Right right, AdminHandler handler) {
-        Route route = new Route(method, (ROOT + pattern).split("/", -1), right, handler);
-        routes.add(route);
-        return () -> routes.remove(route);
+    public void route(String method, String pattern, Right right, AdminHandler handler) {
+        routes.add(new Route(method, (ROOT + pattern).split("/", -1), right, handler, false));
+    }
+
+    /** Like {@link #route}, for a path that the addressed node answers itself for every caller. */
+    public void nodeRoute(String method, String pattern, Right right, AdminHandler handler) {
+        routes.add(new Route(method, (ROOT + pattern).split("/", -1), right, handler, true));
+    }
+
+    /** Returns the role of this node. */
+    public AdminRole node() {
+        return role;
     }
 
     /** Adds a resource that does its own routing. Resources take precedence over routes. */
@@ -130,6 +143,57 @@ public final class AdminRouter implements Administration {
 
     @Override
     public CompletionStage<Response> handle(Caller caller, Request request) {
+        return isActive() || isNodeRoute(request.path())
+                ? handleHere(caller, request)
+                : CompletableFuture.completedFuture(notActive());
+    }
+
+    /** Handles a request of the control socket. Blocks. */
+    public Response handleCommand(Request request) {
+        if (role instanceof InactiveNode node && !hasRouteFor(request)) {
+            try {
+                return node.forward(request);
+            } catch (RefusedException e) {
+                return AdminJson.refused(e.refusal());
+            }
+        }
+        return handleHere(Caller.OWNER, request).toCompletableFuture().join();
+    }
+
+    /** Handles a request that another node's {@link #handleCommand} has forwarded. */
+    public CompletionStage<Response> handleForwarded(Request request) {
+        return isNodeRoute(request.path())
+                ? CompletableFuture.completedFuture(
+                        refused(
+                                Reason.UNSUPPORTED,
+                                "the addressed node lacks the feature that serves "
+                                        + request.path()))
+                : handleHere(Caller.OWNER, request);
+    }
+
+    private boolean hasRouteFor(Request request) {
+        return routes.stream()
+                .anyMatch(
+                        it ->
+                                (it.ofNode || it.method.equals(request.method()))
+                                        && it.matches(request.path()));
+    }
+
+    @Override
+    public boolean isNodeRoute(String path) {
+        return routes.stream().anyMatch(it -> it.ofNode && it.matches(path));
+    }
+
+    /** Returns true on a single node and on a cluster's active node. */
+    public boolean isActive() {
+        return !(role instanceof InactiveNode);
+    }
+
+    private static Response notActive() {
+        return refused(Reason.NOT_READY, "only the active node answers this request");
+    }
+
+    private CompletionStage<Response> handleHere(Caller caller, Request request) {
         if (asksForHealth(request)) {
             // It never blocks, and must answer while other requests occupy every slot and thread.
             return CompletableFuture.completedFuture(AdminJson.ok(healthFor(rights(caller))));
@@ -170,11 +234,14 @@ public final class AdminRouter implements Administration {
         // The health has no parameters, and its response must not wait for the OpenAPI document.
         return asksForHealth(request)
                 ? request.query().keySet().stream().sorted().toList()
-                : UndeclaredParameters.of(request);
+                : undeclared.of(request);
     }
 
     @Override
     public CompletionStage<Response> logIn(byte[] body, InetSocketAddress remote) {
+        if (!isActive()) {
+            return CompletableFuture.completedFuture(notActive());
+        }
         var request = new Request("POST", AdminLogins.PATH, Map.of(), null, body);
         try {
             return logins.logIn(request, remote)
@@ -188,7 +255,7 @@ public final class AdminRouter implements Administration {
 
     @Override
     public @Nullable Caller session(byte[] token, String host) {
-        return logins.session(token, host);
+        return isActive() ? logins.session(token, host) : null;
     }
 
     @Override
@@ -235,7 +302,7 @@ public final class AdminRouter implements Administration {
 
     /** Returns the rights of a caller. */
     public CallerRights rights(Caller caller) {
-        return new CallerRights(security, caller);
+        return new CallerRights(services.security(), caller);
     }
 
     private Response run(Caller caller, Request request, WorkingMemory.@Nullable Share share) {
@@ -269,7 +336,7 @@ public final class AdminRouter implements Administration {
             throws Exception {
         for (AdminResource resource : resources) {
             if (resource.owns(request.path())) {
-                UndeclaredParameters.check(request);
+                undeclared.check(request);
                 return resource.handle(rights, request);
             }
         }
@@ -283,8 +350,9 @@ public final class AdminRouter implements Administration {
                     rights.requireNotForeign(call.tenant());
                 }
                 route.right.check(call);
-                UndeclaredParameters.check(request);
-                return AdminJson.ok(route.handler.handle(call));
+                undeclared.check(request);
+                Object result = route.handler.handle(call);
+                return result instanceof Response response ? response : AdminJson.ok(result);
             }
             known |= variables != null;
         }
@@ -356,38 +424,34 @@ public final class AdminRouter implements Administration {
 
     @Override
     public boolean authorized(byte[] shown, Connection connection) {
-        return authorized(shown) || AdminLogins.isRelayingNodesToken(shown, connection);
+        // No connection is relayed to a node that is not active.
+        return authorized(shown)
+                || (isActive() && AdminLogins.isRelayingNodesToken(shown, connection));
     }
 
-    /** Makes {@link #role} report that this is the active node of a cluster. */
-    public void markActiveMember() {
-        role = "active";
-    }
-
-    /** Returns true, because only a single node and an active one give this router to plugins. */
     @Override
     public boolean isInSync() {
-        return true;
+        return role.isInSync();
     }
 
     @Override
     public boolean awaitsFounder() {
-        return false;
+        return role.awaitsFounder();
     }
 
     @Override
     public @Nullable String role() {
-        return role;
+        return role.clusterRole();
     }
 
     @Override
     public Health health() {
-        return health.get();
+        return role.health();
     }
 
     @Override
     public Health publicHealth() {
-        return PublicHealth.of(health());
+        return services.publicHealth().apply(health());
     }
 
     private Health healthFor(CallerRights rights) {
@@ -402,7 +466,7 @@ public final class AdminRouter implements Administration {
 
     @Override
     public String metrics() {
-        return metrics.get();
+        return services.metrics().get();
     }
 
     @Override

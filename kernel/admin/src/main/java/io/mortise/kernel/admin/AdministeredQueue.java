@@ -32,13 +32,13 @@ import java.util.concurrent.CompletionStage;
  *
  * @param protocol null if that protocol is not running or does not describe queues
  */
-record AdministeredQueue(
+public record AdministeredQueue(
         NamedQueue queue, @Nullable ProtocolQueues protocol, Description description) {
     /**
      * Returns the queue in the request's path, or refuses if the caller may not perform the
      * operation on it.
      */
-    static AdministeredQueue of(
+    public static AdministeredQueue of(
             AdminCall call, Operation operation, QueueRegistry queues, RunningProtocols protocols) {
         String name = call.variable("name");
         NamedQueue queue = isInternal(name) ? null : queues.find(call.tenant(), name);
@@ -52,7 +52,7 @@ record AdministeredQueue(
     }
 
     /** Returns the declared queues and the shared subscriptions of a tenant. */
-    static List<NamedQueue> all(QueueRegistry queues, TenantId tenant) {
+    public static List<NamedQueue> all(QueueRegistry queues, TenantId tenant) {
         return queues.every().stream()
                 .filter(it -> it.spec().tenant().equals(tenant))
                 .filter(AdministeredQueue::isListed)
@@ -62,19 +62,19 @@ record AdministeredQueue(
     /**
      * Returns true if the caller may describe the queue. Rules use the name that its clients use.
      */
-    static boolean isVisible(AdminCall call, NamedQueue queue, RunningProtocols protocols) {
+    public static boolean isVisible(AdminCall call, NamedQueue queue, RunningProtocols protocols) {
         return call.allows(
                 Operation.DESCRIBE,
                 ResourceType.QUEUE,
                 described(queue, protocols).description.name());
     }
 
-    static boolean isListed(NamedQueue queue) {
+    public static boolean isListed(NamedQueue queue) {
         return !(queue instanceof TopicQueue) && !isInternal(queue.spec().name());
     }
 
     /** Returns true for the queue of an MQTT shared subscription, which is named as its filter. */
-    static boolean isShared(String name) {
+    public static boolean isShared(String name) {
         return name.startsWith("$share/");
     }
 
@@ -88,7 +88,7 @@ record AdministeredQueue(
     }
 
     /** Returns the counts of a queue, or null if it has been deleted. Blocks. */
-    static @Nullable QueueCounts counts(NamedQueue queue) {
+    public static @Nullable QueueCounts counts(NamedQueue queue) {
         return unlessDeleted(queue.knownCounts(Runnable::run));
     }
 
@@ -126,12 +126,12 @@ record AdministeredQueue(
         return new AdministeredQueue(queue, null, new Description(spec.name(), Map.of()));
     }
 
-    boolean isShared() {
+    public boolean isShared() {
         return isShared(queue.spec().name());
     }
 
     /** Returns the messages that are waiting in the queue now. Blocks. */
-    WaitingMessages waiting() {
+    public WaitingMessages waiting() {
         return queue.waiting(Runnable::run).toCompletableFuture().join();
     }
 
@@ -139,7 +139,7 @@ record AdministeredQueue(
      * Returns why and where a message was dead-lettered. Returns null if it is not a dead letter,
      * or if it is back in the queue that dead-lettered it.
      */
-    @Nullable Death deathOf(StoredMessage message) {
+    public @Nullable Death deathOf(StoredMessage message) {
         Death death = protocol == null ? null : protocol.deathOf(message);
         return death == null || death.queue().equals(description.name()) ? null : death;
     }

@@ -33,6 +33,23 @@ public final class BackupRoutes {
         this.source = source;
     }
 
+    /**
+     * Adds the refusal of a node that is not active, because a forwarded path is another machine's.
+     */
+    static void addRefusal(AdminRouter router, InactiveNode node) {
+        router.route(
+                "POST",
+                "/backups",
+                Right.CHECKED_BY_HANDLER,
+                _ -> {
+                    throw new RefusedException(
+                            Reason.NOT_LEADER,
+                            "a backup is written on the machine of the active node; run the command"
+                                    + " on node "
+                                    + node.activeNode());
+                });
+    }
+
     /** Adds the route. */
     public static void add(AdminRouter router, Source source) {
         router.route(

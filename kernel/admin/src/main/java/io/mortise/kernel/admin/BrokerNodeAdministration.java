@@ -10,34 +10,20 @@ import io.mortise.spi.admin.Administration.Health;
 import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.admin.Administration.Response;
 
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/**
- * The administration of a broker node, which knows its own health and forwards all other requests.
- */
+/** The role of a broker node, which learns its id from the active node. */
 public record BrokerNodeAdministration(
-        ActiveNodeLink link, AdminLogins logins, Executor background, Supplier<Health> ownHealth)
-        implements InactiveNode {
+        ActiveNodeLink link, IntSupplier id, Supplier<Health> ownHealth) implements InactiveNode {
     @Override
-    public Response handle(Request request) {
-        try {
-            return switch (request.method() + " " + request.path()) {
-                case "GET /api/v1/health" -> AdminJson.ok(health());
-                case "POST /api/v1/backups" ->
-                        throw new RefusedException(
-                                Reason.NOT_LEADER,
-                                "a broker node has no data to back up; run the command on node "
-                                        + activeNode());
-                case "POST /api/v1/login-links" -> logins.withOwnUrl(link.forward(request));
-                default -> link.forward(request);
-            };
-        } catch (RefusedException refused) {
-            return AdminJson.refused(refused.refusal());
-        }
+    public Response forward(Request request) {
+        return link.forward(request);
+    }
+
+    @Override
+    public int nodeId() {
+        return id.getAsInt();
     }
 
     @Override
@@ -50,14 +36,12 @@ public record BrokerNodeAdministration(
     }
 
     @Override
-    public CompletionStage<Response> describeCluster() {
-        return CompletableFuture.supplyAsync(
-                () -> handle(new Request("GET", "/api/v1/cluster", Map.of(), null, new byte[0])),
-                background);
+    public String clusterRole() {
+        return name();
     }
 
     @Override
-    public String role() {
+    public String name() {
         return "broker";
     }
 

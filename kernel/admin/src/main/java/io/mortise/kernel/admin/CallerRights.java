@@ -178,7 +178,7 @@ public final class CallerRights {
     }
 
     /** Returns true if the caller may read a message, whose address may be just a topic's name. */
-    boolean allowMessage(TenantId tenant, String address) {
+    public boolean allowMessage(TenantId tenant, String address) {
         Principal principal = in(tenant);
         return principal != null
                 && allow(principal, Operation.READ, ResourceType.TOPIC, address)
@@ -186,7 +186,7 @@ public final class CallerRights {
     }
 
     /** Returns a test for the addresses that a rule explicitly denies a principal to read. */
-    Predicate<String> readDenials(Principal principal) {
+    public Predicate<String> readDenials(Principal principal) {
         return Objects.requireNonNullElse(
                 security.denials(
                         principal, caller.host(), Operation.READ, ResourceType.TOPIC, _ -> true),
@@ -240,7 +240,7 @@ public final class CallerRights {
         return caller;
     }
 
-    String host() {
+    public String host() {
         return caller.host();
     }
 

@@ -9,6 +9,7 @@ import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.ClusterStatus;
 import io.mortise.kernel.cluster.JournalGroups;
 import io.mortise.kernel.config.Features;
+import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.broker.Broker;
@@ -17,18 +18,20 @@ import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * {@code /cluster}: the broker's identity, and its numbers of topics, users, rules and connectors.
  * A member of a cluster adds the state of the replication.
  */
 public final class ClusterRoutes {
+    private static final String MEMBER = "/cluster/members/{id}";
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_POLLS = 400;
 
@@ -40,7 +43,7 @@ public final class ClusterRoutes {
     private ClusterRoutes() {}
 
     /**
-     * Adds the routes.
+     * Adds the routes of a single node or an active one.
      *
      * @param carrier the display name of the metadata carrier
      * @param version the Mortise version
@@ -67,13 +70,55 @@ public final class ClusterRoutes {
                                 version,
                                 member));
         router.route(
-                "DELETE",
-                "/cluster/members/{id}",
-                Right.toBroker(Operation.ALTER),
-                call -> remove(call.variable("id"), call::idle, member));
+                "DELETE", MEMBER, Right.toBroker(Operation.ALTER), call -> remove(call, member));
     }
 
-    static Object remove(String text, Consumer<Runnable> idle, @Nullable ClusterNode member) {
+    /** Adds the route by which a member that is not active shows its own view of its cluster. */
+    public static void addOwnView(
+            AdminRouter router,
+            Listeners listeners,
+            Metadata metadata,
+            String version,
+            ClusterNode member) {
+        router.nodeRoute(
+                "GET",
+                "/cluster",
+                Right.toBroker(Operation.DESCRIBE),
+                _ -> {
+                    var self = new Node(member.nodeId(), listeners.endpoints());
+                    List<Node> nodes =
+                            Stream.concat(Stream.of(self), member.otherNodes().stream())
+                                    .sorted(Comparator.comparingInt(Node::id))
+                                    .toList();
+                    MetadataImage image = metadata.image();
+                    return cluster(
+                            image.clusterId(), self, nodes, image, "cluster", version, member);
+                });
+    }
+
+    /** Adds the route of a broker node, which checks the caller and then asks the active node. */
+    public static void addForwardedView(AdminRouter router, InactiveNode node) {
+        router.nodeRoute(
+                "GET",
+                "/cluster",
+                Right.toBroker(Operation.DESCRIBE),
+                call -> node.forward(call.request()));
+    }
+
+    /** Adds the route that removes a member of a journal group, which its leader answers. */
+    public static void addGroupRemoval(AdminRouter router, JournalAdministration node) {
+        router.route(
+                "DELETE",
+                MEMBER,
+                Right.toBroker(Operation.ALTER),
+                call ->
+                        node.isLeader()
+                                ? remove(call, node.cluster())
+                                : node.member().forward(call.request()));
+    }
+
+    private static Object remove(AdminCall call, @Nullable ClusterNode member) {
+        String text = call.variable("id");
         if (member == null) {
             throw AdminCall.invalid(
                     "this broker is a single node: its mortise.yaml has no section 'cluster'");
@@ -86,7 +131,7 @@ public final class ClusterRoutes {
         member.remove(id);
         // The active node cannot see its own removal, which follows its handover.
         if (id != member.nodeId()) {
-            idle.accept(() -> awaitRemoval(member, id));
+            call.idle(() -> awaitRemoval(member, id));
         }
         return Map.of("id", id, "removed", member.members().roster().find(id) == null);
     }
@@ -99,7 +144,7 @@ public final class ClusterRoutes {
         }
     }
 
-    static Object cluster(
+    private static Object cluster(
             String clusterId,
             Node self,
             List<Node> nodes,

@@ -87,7 +87,7 @@ public final class GroupReaders implements TopicReaders {
             return null;
         }
         return positions.stream()
-                .mapToLong(it -> GroupRoutes.lag(it, GroupRoutes.end(topics, topic.tenant(), it)))
+                .mapToLong(it -> TopicFigures.lag(it, TopicFigures.end(topics, topic.tenant(), it)))
                 .sum();
     }
 

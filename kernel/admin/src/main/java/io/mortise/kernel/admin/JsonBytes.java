@@ -16,12 +16,12 @@ import java.util.Map;
  * Represents bytes as a JSON member: {@code name} for UTF-8 text and for null, otherwise {@code
  * nameBase64}.
  */
-final class JsonBytes {
+public final class JsonBytes {
     private static final String BASE64 = "Base64";
 
     private JsonBytes() {}
 
-    static void put(Map<String, Object> row, String name, byte @Nullable [] bytes) {
+    public static void put(Map<String, Object> row, String name, byte @Nullable [] bytes) {
         if (bytes == null) {
             row.put(name, null);
             return;
@@ -34,7 +34,7 @@ final class JsonBytes {
     }
 
     /** Returns the bytes, or null if both members are absent or null. */
-    static byte @Nullable [] get(AdminCall.Body body, String name) {
+    public static byte @Nullable [] get(AdminCall.Body body, String name) {
         String text = body.optional(name);
         String encoded = body.optional(name + BASE64);
         if (text != null && encoded != null) {
@@ -51,7 +51,7 @@ final class JsonBytes {
     }
 
     /** Truncates the bytes to at most {@code most}, without splitting a UTF-8 character. */
-    static byte @Nullable [] cut(byte @Nullable [] bytes, int most) {
+    public static byte @Nullable [] cut(byte @Nullable [] bytes, int most) {
         if (bytes == null || bytes.length <= most) {
             return bytes;
         }

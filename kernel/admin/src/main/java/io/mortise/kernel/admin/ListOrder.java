@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.load.Rates;
+import io.mortise.kernel.traffic.Rates;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** The order of a list: by name, or by the figure that {@code ?sort=} names, highest first. */
-final class ListOrder<T> {
+public final class ListOrder<T> {
     private final @Nullable ToDoubleFunction<T> figure;
 
     /**
@@ -21,7 +21,7 @@ final class ListOrder<T> {
      *
      * @param figures the figures of this list, in addition to those of its rates
      */
-    ListOrder(
+    public ListOrder(
             AdminCall.Query query,
             Function<T, Rates> rates,
             Map<String, ToDoubleFunction<T>> figures) {
@@ -40,7 +40,7 @@ final class ListOrder<T> {
     /**
      * Returns the key of an item in a {@link Page}. Items with equal figures are ordered by name.
      */
-    String key(T item, String name) {
+    public String key(T item, String name) {
         return figure == null
                 ? name
                 : HexFormat.of()

@@ -7,16 +7,42 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
+import java.io.UncheckedIOException;
+import java.util.List;
 
-/** {@code /openapi.json}: parses {@code openapi.yaml} for each request, without caching it. */
-final class OpenApiDocument {
-    private OpenApiDocument() {}
+/**
+ * The union of the kernel's {@code openapi.yaml} and the fragments of its modules. A fragment adds
+ * to the objects and arrays that it repeats. Thread-safe.
+ */
+public final class OpenApiDocument {
+    private static final String FILE = "openapi.yaml";
 
-    static JsonNode read() throws IOException {
-        try (InputStream yaml =
-                Objects.requireNonNull(OpenApiDocument.class.getResourceAsStream("openapi.yaml"))) {
-            return new YAMLMapper().readTree(yaml);
+    private final List<Class<?>> owners;
+
+    /**
+     * Creates the document without reading it.
+     *
+     * @param owners the classes whose packages may have a fragment
+     */
+    public OpenApiDocument(List<Class<?>> owners) {
+        this.owners = List.copyOf(owners);
+    }
+
+    /** Parses the files anew, so that the tree does not stay on the heap. Blocks. */
+    public JsonNode read() {
+        var yaml = new YAMLMapper();
+        try (InputStream kernel = OpenApiDocument.class.getResourceAsStream(FILE)) {
+            JsonNode document = yaml.readTree(kernel);
+            for (Class<?> owner : owners) {
+                try (InputStream fragment = owner.getResourceAsStream(FILE)) {
+                    if (fragment != null) {
+                        document = yaml.readerForUpdating(document).readTree(fragment);
+                    }
+                }
+            }
+            return document;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

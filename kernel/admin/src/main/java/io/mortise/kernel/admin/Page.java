@@ -36,21 +36,21 @@ public final class Page<T> {
      * Creates a page from {@code ?limit=}, {@code ?after=} and {@code ?search=}, and refuses other
      * parameters.
      */
-    static <T> Page<T> of(AdminCall call) {
+    public static <T> Page<T> of(AdminCall call) {
         return of(call.query("limit", "after", "search"));
     }
 
     /** Creates a page from a query that may have other parameters too. */
-    static <T> Page<T> of(AdminCall.Query query) {
+    public static <T> Page<T> of(AdminCall.Query query) {
         return new Page<>(query, DEFAULT);
     }
 
     /** Creates a page that holds the whole list unless the query has {@code ?limit=}. */
-    static <T> Page<T> orAll(AdminCall.Query query) {
+    public static <T> Page<T> orAll(AdminCall.Query query) {
         return new Page<>(query, Integer.MAX_VALUE);
     }
 
-    boolean searchStartsWith(String prefix) {
+    public boolean searchStartsWith(String prefix) {
         return search.startsWith(prefix);
     }
 
@@ -84,7 +84,7 @@ public final class Page<T> {
     }
 
     /** Returns the items of this page, in order. */
-    Collection<T> items() {
+    public Collection<T> items() {
         return items.values();
     }
 
@@ -93,7 +93,7 @@ public final class Page<T> {
      *
      * @param row converts an item to JSON, or returns null if the item no longer exists
      */
-    Map<String, Object> answer(String name, Function<T, @Nullable Object> row) {
+    public Map<String, Object> answer(String name, Function<T, @Nullable Object> row) {
         Map<String, Object> answer = new LinkedHashMap<>();
         List<Object> rows =
                 items.values().stream().map(row).filter(java.util.Objects::nonNull).toList();

@@ -55,9 +55,7 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
                         || stream
                         || queue.filters().stream()
                                 .anyMatch(
-                                        it ->
-                                                TopicConsumerRoutes.matches(
-                                                        topics, it.addresses(), topic));
+                                        it -> TopicReaders.matches(topics, it.addresses(), topic));
         QueueCounts counts = reads ? AdministeredQueue.counts(queue) : null;
         return counts == null
                 ? null

@@ -40,12 +40,12 @@ public record Right(
     /**
      * Requires the permission to see the clients, sessions and policies of the request's tenant.
      */
-    static Right toDescribeTenant() {
+    public static Right toDescribeTenant() {
         return new Right(Operation.DESCRIBE, ResourceType.CLUSTER, CallerRights.BROKER, true);
     }
 
     /** Requires the permission to close clients and delete sessions in the request's tenant. */
-    static Right toEndClients() {
+    public static Right toEndClients() {
         return new Right(Operation.DELETE, ResourceType.CLUSTER, CLIENTS, true);
     }
 
@@ -57,7 +57,7 @@ public record Right(
         return new Right(Operation.DELETE, ResourceType.CLUSTER, CLIENTS);
     }
 
-    void check(AdminCall call) {
+    public void check(AdminCall call) {
         if (operation == null) {
             return;
         }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics.TopicSpec;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -56,12 +59,27 @@ public final class RunningProtocols {
         for (var protocol : with(ConsumerGroups.class).entrySet()) {
             ConsumerGroups owner = protocol.getValue();
             for (String name : owner.groupNames(tenant).toCompletableFuture().join()) {
-                var named = new GroupRoutes.Named(protocol.getKey(), owner, name);
-                Group group = wanted.test(protocol.getKey(), name) ? named.read(tenant) : null;
+                Group group =
+                        wanted.test(protocol.getKey(), name)
+                                ? findGroup(owner, tenant, name)
+                                : null;
                 if (group != null) {
                     visitor.accept(protocol.getKey(), group);
                 }
             }
+        }
+    }
+
+    /** Returns a protocol's group, or null if it does not exist. Blocks. */
+    public static @Nullable Group findGroup(ConsumerGroups owner, TenantId tenant, String name) {
+        try {
+            return owner.group(tenant, name).toCompletableFuture().join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof RefusedException refused
+                    && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE) {
+                return null;
+            }
+            throw failed;
         }
     }
 
@@ -77,7 +95,7 @@ public final class RunningProtocols {
     }
 
     /** See {@link ProtocolQueues#topicOfQueue}. */
-    @Nullable String topicOfQueue(TenantId tenant, String queue) {
+    public @Nullable String topicOfQueue(TenantId tenant, String queue) {
         for (ProtocolQueues protocol : with(ProtocolQueues.class).values()) {
             String topic = protocol.topicOfQueue(tenant, queue);
             if (topic != null) {

@@ -65,7 +65,7 @@ public record SessionReaders(BrokerTopics topics, SessionRegistry sessions, List
                         .join();
         return session != null
                 && sessions.directory().contents(topic.tenant(), session).subscriptions().stream()
-                        .anyMatch(it -> TopicConsumerRoutes.matches(topics, it.filter(), topic));
+                        .anyMatch(it -> TopicReaders.matches(topics, it.filter(), topic));
     }
 
     @Override

@@ -6,7 +6,9 @@ import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.EngineCheck;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.storage.StorageProblem;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -37,26 +40,40 @@ public final class StorageRoutes {
         DiskUsage usage(LogDirectory directory) throws IOException;
     }
 
-    /** Creates the routes without adding them, for a passive node of a cluster. */
-    public StorageRoutes(LogHost logs, Function<TopicId, String> topicName, Disks disks) {
+    private StorageRoutes(LogHost logs, Function<TopicId, String> topicName, Disks disks) {
         this.disks = disks;
         this.logs = logs;
         this.topicName = topicName;
     }
 
-    /** Adds the routes. */
+    /**
+     * Adds the routes.
+     *
+     * @param copying returns true while this node copies logs from another one
+     */
     public static void add(
-            AdminRouter router, LogHost logs, Function<TopicId, String> topicName, Disks disks) {
+            AdminRouter router,
+            LogHost logs,
+            Function<TopicId, String> topicName,
+            Disks disks,
+            BooleanSupplier copying) {
         var routes = new StorageRoutes(logs, topicName, disks);
         router.route("GET", "/storage", Right.toBroker(Operation.DESCRIBE), _ -> routes.storage());
         router.route(
                 "POST",
                 "/storage/{engine}/check",
                 Right.toBroker(Operation.ALTER),
-                call -> routes.check(call.variable("engine")));
+                call -> {
+                    if (copying.getAsBoolean()) {
+                        throw new RefusedException(
+                                Reason.BUSY,
+                                "this node is copying logs; check it when it is in sync");
+                    }
+                    return routes.check(call.variable("engine"));
+                });
     }
 
-    Object storage() {
+    private Object storage() {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("engines", engines());
         all.put("missingEngines", logs.missingEngines());
@@ -108,7 +125,7 @@ public final class StorageRoutes {
         return rows;
     }
 
-    Object check(String engine) {
+    private Object check(String engine) {
         EngineCheck found = logs.check(engine);
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("engine", engine);

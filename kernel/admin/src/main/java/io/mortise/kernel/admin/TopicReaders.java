@@ -3,6 +3,9 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.metrics.ReaderProgress;
+import io.mortise.kernel.routing.TopicSelection;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
@@ -60,5 +63,17 @@ public interface TopicReaders {
     /** Returns the positions of readers whose rates are not measured elsewhere. */
     default Stream<ReaderProgress> progress() {
         return Stream.empty();
+    }
+
+    /**
+     * Returns true if a filter can select messages of a topic. The catch-all topic holds only the
+     * addresses whose first level is not a topic.
+     */
+    static boolean matches(BrokerTopics topics, AddressFilter filter, Topic topic) {
+        if (!TopicSelection.mayHold(topic, filter)) {
+            return false;
+        }
+        Topic named = topics.find(topic.tenant(), filter.segments().getFirst());
+        return named == null || named.id().equals(topic.id());
     }
 }

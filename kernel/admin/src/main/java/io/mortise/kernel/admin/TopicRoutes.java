@@ -2,13 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.load.LoadBoard;
-import io.mortise.kernel.load.Rates;
+import io.mortise.kernel.config.Features;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.partition.TieredLog;
-import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.kernel.traffic.Rates;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -26,32 +25,37 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** {@code /topics} and {@code /configs}. */
 public final class TopicRoutes {
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
     private final TopicDependents dependents;
-    private final LoadBoard load;
+    private final @Nullable Function<Topic, Rates> load;
 
     private TopicRoutes(
             BrokerTopics topics,
             RunningProtocols protocols,
             TopicDependents dependents,
-            LoadBoard load) {
+            @Nullable Function<Topic, Rates> load) {
         this.load = load;
         this.topics = topics;
         this.dependents = dependents;
         this.protocols = protocols;
     }
 
-    /** Adds the routes. */
+    /**
+     * Adds the routes.
+     *
+     * @param load returns the rates of a topic; null if no module measures them
+     */
     public static void add(
             AdminRouter router,
             BrokerTopics topics,
             RunningProtocols protocols,
             TopicDependents dependents,
-            LoadBoard load) {
+            @Nullable Function<Topic, Rates> load) {
         TopicRoutes routes = new TopicRoutes(topics, protocols, dependents, load);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
@@ -61,11 +65,6 @@ public final class TopicRoutes {
         router.route(
                 "POST", "/topics/validate", Right.CHECKED_BY_HANDLER, new TopicValidation(topics));
         router.route("GET", one, describe, call -> routes.details(call, routes.topic(call)));
-        router.route(
-                "GET",
-                one + "/history",
-                describe,
-                call -> Map.of("samples", load.history(call.tenant(), routes.topic(call).name())));
         router.route("PATCH", one, describe, routes::alter);
         router.route("DELETE", one, delete, routes::delete);
         router.route(
@@ -88,12 +87,12 @@ public final class TopicRoutes {
                                 it -> rates(it).bytesOut(),
                                 "messages",
                                 it ->
-                                        TransactionRoutes.partitions(it)
-                                                .mapToDouble(TopicRoutes::messagesIn)
+                                        TopicFigures.partitions(it)
+                                                .mapToDouble(TopicFigures::messagesIn)
                                                 .sum(),
                                 "bytes",
                                 it ->
-                                        TransactionRoutes.partitions(it)
+                                        TopicFigures.partitions(it)
                                                 .mapToDouble(Partition::sizeInBytes)
                                                 .sum()));
         for (Topic topic : topics.all(call.tenant())) {
@@ -156,7 +155,7 @@ public final class TopicRoutes {
     }
 
     /** Returns the topic in the request's path. */
-    static BrokerTopic topic(BrokerTopics topics, AdminCall call) {
+    public static BrokerTopic topic(BrokerTopics topics, AdminCall call) {
         String name = call.variable("name");
         BrokerTopic topic = topics.find(call.tenant(), name);
         if (topic == null) {
@@ -178,7 +177,13 @@ public final class TopicRoutes {
     }
 
     private Rates rates(Topic topic) {
-        return load.rates(topic.tenant(), topic.name());
+        if (load == null) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "topics have no rates, because "
+                            + Features.installed().absence(Features.OPERATIONS));
+        }
+        return load.apply(topic);
     }
 
     private Map<String, Object> row(AdminCall call, BrokerTopic topic) {
@@ -193,7 +198,9 @@ public final class TopicRoutes {
             row.put("configs", new TreeMap<>(topic.configs()));
         }
         putContents(row, topic);
-        row.put("rates", rates(topic));
+        if (load != null) {
+            row.put("rates", rates(topic));
+        }
         return row;
     }
 
@@ -208,7 +215,7 @@ public final class TopicRoutes {
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = topic.partition(i);
             if (partition != null) {
-                long count = messagesIn(partition);
+                long count = TopicFigures.messagesIn(partition);
                 messages += count;
                 bytes += partition.sizeInBytes();
                 newest = count == 0 ? newest : Math.max(newest, partition.maxTimestampMillis());
@@ -217,17 +224,6 @@ public final class TopicRoutes {
         row.put("messages", messages);
         row.put("bytes", bytes);
         row.put("lastTimestamp", newest < 0 ? null : newest);
-    }
-
-    /** Returns the number of offsets in a partition that are not transaction markers. */
-    static long messagesIn(Partition partition) {
-        long start = partition.logStartOffset();
-        long end = Math.max(start, partition.highWatermark());
-        long markers =
-                partition instanceof TransactionalPartition log
-                        ? log.markersBetween(start, end)
-                        : 0;
-        return Math.max(0, end - start - markers);
     }
 
     /** Returns the names under which the clients of each protocol address the topic. */
@@ -266,7 +262,7 @@ public final class TopicRoutes {
         }
         details.put("partitionDetails", partitions);
         details.put("names", names(topic));
-        details.put("hiddenByTransactions", TransactionRoutes.hiddenIn(topic));
+        details.put("hiddenByTransactions", TopicFigures.hiddenIn(topic));
         return details;
     }
 

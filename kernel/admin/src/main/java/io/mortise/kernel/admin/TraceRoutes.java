@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.client.ClientEvents;
 import io.mortise.kernel.client.PacketTrace;
 import io.mortise.kernel.client.PacketTrace.Entry;
 import io.mortise.kernel.client.PacketTraces;
@@ -39,7 +40,9 @@ public final class TraceRoutes {
     }
 
     /** Adds the routes. */
-    public static void add(AdminRouter router, PacketTraces traces) {
+    public static void add(AdminRouter router, PacketTraces traces, ClientEvents events) {
+        router.route(
+                "GET", "/client-events", Right.toBroker(Operation.DESCRIBE), _ -> events.status());
         var routes = new TraceRoutes(traces);
         Right describe = Right.toBroker(Operation.DESCRIBE);
         router.route("GET", "/traces", describe, routes::list);

@@ -13,7 +13,6 @@ import io.mortise.spi.admin.Administration.Request;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -76,15 +75,17 @@ final class UndeclaredParameters {
         }
     }
 
-    /** Parses the document at the first request with a query, so that a start does not wait. */
-    private static final class Document {
-        static final List<Route> ROUTES = readRoutes();
+    private final OpenApiDocument document;
+
+    /** Null until the first request with a query, so that a start does not wait for it. */
+    private volatile @Nullable List<Route> routes;
+
+    UndeclaredParameters(OpenApiDocument document) {
+        this.document = document;
     }
 
-    private UndeclaredParameters() {}
-
     /** Returns the sorted names of the undeclared parameters of a request. */
-    static List<String> of(Request request) {
+    List<String> of(Request request) {
         Route route = request.query().isEmpty() ? null : routeOf(request);
         return route == null ? List.of() : route.undeclaredIn(request);
     }
@@ -93,7 +94,7 @@ final class UndeclaredParameters {
      * Refuses a request that deletes, purges or resets, if an undeclared parameter resembles a
      * declared one or could narrow the request, or if a parameter is in the body. May block.
      */
-    static void check(Request request) {
+    void check(Request request) {
         // No DELETE route reads a body, so it would ignore the parameters in one.
         boolean hasUnreadBody = request.method().equals("DELETE") && request.body().length > 0;
         Route route = hasUnreadBody || !request.query().isEmpty() ? routeOf(request) : null;
@@ -181,20 +182,19 @@ final class UndeclaredParameters {
     }
 
     /** Returns null if the document has no route for the request. */
-    private static @Nullable Route routeOf(Request request) {
-        return Document.ROUTES.stream()
+    private @Nullable Route routeOf(Request request) {
+        List<Route> known = routes;
+        if (known == null) {
+            known = readRoutes(document.read());
+            routes = known;
+        }
+        return known.stream()
                 .filter(it -> it.serves(request))
                 .min(Comparator.comparingLong(Route::variableCount))
                 .orElse(null);
     }
 
-    private static List<Route> readRoutes() {
-        JsonNode document;
-        try {
-            document = OpenApiDocument.read();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static List<Route> readRoutes(JsonNode document) {
         List<Route> routes = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
             List<String> pattern = Arrays.asList((AdminRouter.ROOT + path.getKey()).split("/", -1));

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * and reports each item's errors by field. It is a route of its own, and not a parameter, so that
  * an older broker refuses the request instead of making the change.
  */
-final class Validation {
+public final class Validation {
     private final Map<String, Object> result = new LinkedHashMap<>();
     private final List<Map<String, String>> errors = new ArrayList<>();
 
@@ -25,7 +25,7 @@ final class Validation {
     }
 
     /** Checks each item of a request's body, and returns the response body. */
-    static Object ofEach(
+    public static Object ofEach(
             List<AdminCall.Body> items,
             int maxItems,
             BiConsumer<AdminCall.Body, Validation> checks) {
@@ -46,7 +46,7 @@ final class Validation {
      *
      * @param field the item's member, or an empty string for the whole item
      */
-    void check(String field, Runnable check) {
+    public void check(String field, Runnable check) {
         try {
             check.run();
         } catch (RefusedException refused) {
@@ -59,16 +59,16 @@ final class Validation {
         }
     }
 
-    void refuse(String field, String message) {
+    public void refuse(String field, String message) {
         errors.add(Map.of("field", field, "message", message));
     }
 
-    boolean isValid() {
+    public boolean isValid() {
         return errors.isEmpty();
     }
 
     /** Adds a member to the result. */
-    void put(String member, Object value) {
+    public void put(String member, Object value) {
         result.put(member, value);
     }
 }

@@ -3,13 +3,12 @@
 /**
  * The resources below {@code /api/v1}, which the control socket, the command line and HTTP share.
  * Bodies are JSON; a refusal is {@code {"reason": ..., "message": ...}}. The resource {@code
- * openapi.yaml} in this package describes every route ({@code OpenApiTest}).
+ * openapi.yaml} in this package describes its routes ({@code OpenApiTest}).
  *
  * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code cluster}, {@code config}, {@code
- * delivery.append}, {@code delivery.lookup}, {@code delivery.loop}, {@code delivery.message},
- * {@code directory}, {@code held}, {@code listener}, {@code load}, {@code metadata}, {@code
- * metrics}, {@code partition}, {@code profile}, {@code queue}, {@code quota}, {@code routing},
- * {@code runtime}, {@code security}, {@code session}, {@code topic}.
+ * directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
+ * queue}, {@code quota}, {@code routing}, {@code runtime}, {@code security}, {@code session},
+ * {@code topic}, {@code traffic}.
  *
  * <ul>
  *   <li>A user may do only what the rules allow ({@code AdminAccessTest}).

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.control;
 
+import io.mortise.kernel.admin.AdminJson;
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.runtime.OwnerOnlySocket;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
@@ -27,9 +28,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /**
  * Serves {@link Administration} as HTTP/1.1 on {@code data/control.sock}, one request per
@@ -50,59 +49,42 @@ public final class ControlServer implements AutoCloseable {
 
     private final Scheduler scheduler;
     private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
-    private volatile Responder responder;
+    private final PluginRequests plugins;
+    private volatile AdminRouter router;
     private volatile boolean closed;
 
-    /** Reads the body of a request and returns the response. */
-    private interface Responder {
-        Response respond(HttpHead head, InputStream in) throws IOException;
-    }
-
-    private ControlServer(OwnerOnlySocket socket, Responder responder, Scheduler scheduler) {
+    private ControlServer(
+            OwnerOnlySocket socket,
+            AdminRouter router,
+            PluginRequests plugins,
+            Scheduler scheduler) {
         this.socket = socket;
-        this.responder = responder;
+        this.router = router;
+        this.plugins = plugins;
         this.scheduler = scheduler;
     }
 
     /**
      * Opens the socket.
      *
-     * @param passive answers the requests until {@link #route} is called
+     * @param plugins receives uploaded bundles as streams, because the router accepts only complete
+     *     bodies
      */
     public static ControlServer open(
-            Path data,
-            Function<Request, Response> passive,
-            PluginRequests plugins,
-            Scheduler scheduler)
-            throws IOException {
-        return listen(data, (head, in) -> respondPassively(passive, plugins, head, in), scheduler);
-    }
-
-    /** Opens the socket and routes its requests to the admin API; see {@link #route}. */
-    public static ControlServer open(
-            Path data, AdminRouter administration, PluginRequests plugins, Scheduler scheduler)
-            throws IOException {
-        return listen(data, (head, in) -> respond(administration, plugins, head, in), scheduler);
-    }
-
-    private static ControlServer listen(Path data, Responder responder, Scheduler scheduler)
+            Path data, AdminRouter router, PluginRequests plugins, Scheduler scheduler)
             throws IOException {
         var server =
-                new ControlServer(OwnerOnlySocket.open(data.resolve(FILE)), responder, scheduler);
+                new ControlServer(
+                        OwnerOnlySocket.open(data.resolve(FILE)), router, plugins, scheduler);
         scheduler.execute(server::accept);
         return server;
     }
 
-    /**
-     * Routes requests to the admin API until the returned registration is closed.
-     *
-     * @param plugins receives uploaded bundles as streams, because the router accepts only complete
-     *     bodies
-     */
-    public Registration route(AdminRouter administration, PluginRequests plugins) {
-        Responder before = responder;
-        responder = (head, in) -> respond(administration, plugins, head, in);
-        return () -> responder = before;
+    /** Passes the requests to another router until the returned registration is closed. */
+    public Registration route(AdminRouter active) {
+        AdminRouter before = router;
+        router = active;
+        return () -> router = before;
     }
 
     @Override
@@ -153,66 +135,51 @@ public final class ControlServer implements AutoCloseable {
         if (head == null) {
             throw new EOFException("no request");
         }
-        return responder.respond(head, in);
+        return respond(router, head, in);
     }
 
-    private static Response respondPassively(
-            Function<Request, Response> passive,
-            PluginRequests plugins,
-            HttpHead head,
-            InputStream in)
+    private Response respond(AdminRouter administration, HttpHead head, InputStream in)
             throws IOException {
-        if (head.contentLength() > MAX_BODY_BYTES && plugins.streams(head.method(), head.path())) {
+        boolean tooLarge = head.contentLength() > MAX_BODY_BYTES;
+        if (plugins.streams(head.method(), head.path())
+                && (tooLarge || administration.isActive())) {
             try (InputStream body = new BodyStream(in, head.contentLength())) {
-                Response response = plugins.forward(head.path(), head.query(), body, passive);
-                body.transferTo(OutputStream.nullOutputStream()); // A refusal leaves it unread.
-                return response;
+                return administration.isActive()
+                        ? upload(administration, head, body)
+                        : forward(administration, head, body);
             }
         }
-        if (head.contentLength() > MAX_BODY_BYTES) {
+        if (tooLarge) {
             in.skipNBytes(head.contentLength()); // the client reads only after it has sent the body
-            return tooLarge();
+            return error(
+                    413,
+                    Reason.TOO_LARGE,
+                    "the request body exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
         }
-        return passive.apply(read(head, in));
-    }
-
-    private static Request read(HttpHead head, InputStream in) throws IOException {
         byte[] body = in.readNBytes((int) head.contentLength());
-        return new Request(head.method(), head.path(), head.query(), head.contentType(), body);
+        return administration.handleCommand(
+                new Request(head.method(), head.path(), head.query(), head.contentType(), body));
     }
 
-    private static Response tooLarge() {
-        return error(
-                413,
-                Reason.TOO_LARGE,
-                "the request body exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
-    }
-
-    private static Response respond(
-            AdminRouter administration, PluginRequests plugins, HttpHead head, InputStream in)
+    private Response upload(AdminRouter administration, HttpHead head, InputStream body)
             throws IOException {
-        if (plugins.streams(head.method(), head.path())) {
-            try (InputStream body = new BodyStream(in, head.contentLength())) {
-                Response answer =
-                        plugins.upload(
-                                administration.rights(Caller.OWNER),
-                                head.path(),
-                                head.query(),
-                                body);
-                var request =
-                        new Request(head.method(), head.path(), head.query(), null, new byte[0]);
-                return administration.recorded(Caller.OWNER, request, answer);
-            }
-        }
-        if (head.contentLength() > MAX_BODY_BYTES) {
-            return tooLarge();
-        }
-        return administration.handle(Caller.OWNER, read(head, in)).toCompletableFuture().join();
+        Response response =
+                plugins.upload(
+                        administration.rights(Caller.OWNER), head.path(), head.query(), body);
+        var request = new Request(head.method(), head.path(), head.query(), null, new byte[0]);
+        return administration.recorded(Caller.OWNER, request, response);
+    }
+
+    private Response forward(AdminRouter administration, HttpHead head, InputStream body)
+            throws IOException {
+        Response response =
+                plugins.forward(head.path(), head.query(), body, administration::handleCommand);
+        body.transferTo(OutputStream.nullOutputStream()); // A refusal leaves it unread.
+        return response;
     }
 
     private static Response error(int status, Reason reason, String message) {
-        return new Response(
-                status, StreamingJson.bytes(Map.of("reason", reason.name(), "message", message)));
+        return AdminJson.refused(status, new Refusal(reason, message));
     }
 
     private static void write(OutputStream out, Response response) throws IOException {

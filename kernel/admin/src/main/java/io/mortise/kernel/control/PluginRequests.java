@@ -4,6 +4,7 @@ package io.mortise.kernel.control;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.admin.AdminJson;
 import io.mortise.kernel.admin.AdminResource;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.plugin.BundleFile;
@@ -18,7 +19,6 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginPlan;
 import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.plugin.PluginVersions;
-import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -113,7 +113,7 @@ public final class PluginRequests implements AdminResource {
         }
         try {
             boolean force = "true".equals(request.query().get("force"));
-            return ok(answer(rights, request.method(), request.path(), force));
+            return AdminJson.ok(answer(rights, request.method(), request.path(), force));
         } catch (RefusedException refused) {
             return refusal(refused.refusal());
         } catch (IOException | RuntimeException failed) {
@@ -171,10 +171,11 @@ public final class PluginRequests implements AdminResource {
                     offered != null ? host.receiveOffered(offered) : receive(query, body);
             names.keptAs(received.name());
             if (path.equals(VERIFY)) {
-                return ok(verified(received, names));
+                return AdminJson.ok(verified(received, names));
             }
             boolean upgrade = "true".equals(query.get("upgrade"));
-            return ok(upgrade ? upgradedRow(host.upgrade(received)) : row(host.install(received)));
+            return AdminJson.ok(
+                    upgrade ? upgradedRow(host.upgrade(received)) : row(host.install(received)));
         } catch (RefusedException refused) {
             return refusal(names.in(refused.refusal()));
         } catch (IOException | RuntimeException failed) {
@@ -353,10 +354,6 @@ public final class PluginRequests implements AdminResource {
         return row;
     }
 
-    private static Response ok(Object body) {
-        return new Response(200, StreamingJson.bytes(body));
-    }
-
     private static Response refusal(Refusal refusal) {
         int status =
                 switch (refusal.reason()) {
@@ -374,10 +371,7 @@ public final class PluginRequests implements AdminResource {
     }
 
     private static Response refusal(int status, Refusal refusal) {
-        return new Response(
-                status,
-                StreamingJson.bytes(
-                        Map.of("reason", refusal.reason().name(), "message", refusal.message())));
+        return AdminJson.refused(status, refusal);
     }
 
     private static Response bug(Exception failed) {

@@ -8,32 +8,35 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.load.WriterRates;
+import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.broker.Tracing;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * The components of a single node or of a cluster's active node.
  *
  * @param cluster null on a single node
  * @param recovered true once the stored queues and sessions have been replayed
- * @param readers receives the kinds of readers that a service adds
- * @param writers counts the messages that connectors write
+ * @param readers the kinds of readers, to which a service may add
  * @param secretDirectories the folders with the files that settings may refer to
  */
 public record ActiveNode(
         NodeCore core,
+        String version,
         @Nullable ClusterNode cluster,
         LogHost logs,
         PartitionOptions partitions,
@@ -41,11 +44,15 @@ public record ActiveNode(
         DeliveryServices delivery,
         Positions positions,
         Transactions transactions,
+        OpenTransactions openTransactions,
+        BrokerHeldMessages held,
+        QueueRegistry queues,
         SessionRegistry sessions,
+        TenantQuotas quotas,
+        Tracing tracing,
         BooleanSupplier recovered,
         RunningProtocols protocols,
         AdminRouter admin,
-        Consumer<TopicReaders> readers,
-        WriterRates writers,
+        List<TopicReaders> readers,
         BackupRoutes.Source backups,
         List<Path> secretDirectories) {}

@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
+import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginKind;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
 /**
  * An optional part of the kernel, which {@link java.util.ServiceLoader} creates anew for each
  * opening of a node. It gets the calls that apply to the node's role, and registers its close
- * actions in {@link NodeCore#closings}.
+ * actions in {@link NodeCore#closings}. A file {@code openapi.yaml} in its package describes its
+ * routes.
  */
 public interface NodeService {
     /** Returns the position among the services. Lower ones start earlier and close later. */
@@ -22,6 +25,17 @@ public interface NodeService {
     default Set<PluginKind> pluginKinds() {
         return Set.of();
     }
+
+    /** Returns the kinds of the alarms that this service adds to {@link NodeCore#alarms}. */
+    default List<AlarmKind> alarmKinds() {
+        return List.of();
+    }
+
+    /**
+     * Adds the service's {@linkplain AdminRouter#nodeRoute node routes}. Called in every role, and
+     * again with a new router when a member is elected.
+     */
+    default void addNodeRoutes(NodeCore node, AdminRouter router) throws IOException {}
 
     /** Called on a single node or a member before any log is opened. */
     default void open(NodeCore node, LogHost logs) throws IOException, InterruptedException {}

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
+import io.mortise.kernel.admin.OpenApiDocument;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -39,6 +40,11 @@ public final class NodeServices {
         return services.stream()
                 .flatMap(it -> it.pluginKinds().stream())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the description of the kernel's routes and those of the services. */
+    public OpenApiDocument openApi() {
+        return new OpenApiDocument(services.stream().<Class<?>>map(Object::getClass).toList());
     }
 
     /** Refuses stored data that needs an absent feature. */

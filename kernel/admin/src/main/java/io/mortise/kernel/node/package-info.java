@@ -5,9 +5,10 @@
  * kernel does not import.
  *
  * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code cluster.peer}, {@code config},
- * {@code delivery}, {@code link}, {@code listener}, {@code load}, {@code metadata}, {@code
+ * {@code delivery}, {@code held}, {@code link}, {@code listener}, {@code metadata}, {@code
  * metrics}, {@code mirror}, {@code partition}, {@code partition.settings}, {@code plugin}, {@code
- * position}, {@code runtime}, {@code session}, {@code topic}.
+ * position}, {@code queue}, {@code quota}, {@code runtime}, {@code session}, {@code topic}, {@code
+ * traffic}.
  *
  * <ul>
  *   <li>A broker without an optional module serves all protocols, and refuses data that needs the

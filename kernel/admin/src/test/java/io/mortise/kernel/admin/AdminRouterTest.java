@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.kernel.config.UsersFileMode;
-import io.mortise.kernel.load.Load;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metrics.BrokerMetrics;
@@ -80,8 +79,8 @@ final class AdminRouterTest {
                         true,
                         Runnable::run);
 
-        router =
-                new AdminRouter(
+        var services =
+                new AdminServices(
                         scheduler,
                         new AdminLogins(
                                 "the-token",
@@ -91,14 +90,20 @@ final class AdminRouterTest {
                                 () -> null),
                         new RequestAudit(new VolatileFileLayer(1), new FakeClock()),
                         security,
-                        () -> new Health(true, false, List.of("kafka")),
-                        () -> "metrics");
+                        new OpenApiDocument(List.of()),
+                        () -> "metrics",
+                        health -> health);
+        router =
+                new AdminRouter(
+                        services,
+                        new AdminRole.Active(
+                                0, false, () -> new Health(true, false, List.of("kafka"))));
         TopicRoutes.add(
                 router,
                 topics,
                 new RunningProtocols(),
                 new TopicDependents(List.of(), scheduler, () -> true),
-                new Load(new BrokerMetrics()).topics());
+                null);
         var rules = new AccessRules(metadata);
         var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules, false);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);

@@ -85,7 +85,7 @@ public final class BrokerMetrics implements AutoCloseable {
      * Reads the counters and gauges whose names match, each summed over its labels. Counters
      * include the final values of stopped plugins, so they never decrease.
      */
-    Readings read(Predicate<String> wanted) {
+    public Readings read(Predicate<String> wanted) {
         Map<String, Double> values = new HashMap<>();
         List<Map.Entry<String, DoubleSupplier>> later = new ArrayList<>();
         synchronized (this) {

@@ -136,7 +136,14 @@ public final class TrafficRecorder {
     }
 
     void add(Collection<Flow> flows) {
-        flows.forEach(it -> add(it.topic(), it.use()));
+        if (!isOverdue()) {
+            flows.forEach(it -> add(it.topic(), it.use()));
+        }
+    }
+
+    /** Returns true if the counts would be dropped, as on a node that no sampler reads. */
+    private synchronized boolean isOverdue() {
+        return clock.nanoTime() - collectedNanos > MAX_INTERVAL_NANOS;
     }
 
     private synchronized void add(@Nullable String topic, ClientUse use) {

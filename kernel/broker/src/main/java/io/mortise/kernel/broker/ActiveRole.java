@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
@@ -46,10 +45,9 @@ interface ActiveRole {
             SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas);
 
     /**
-     * Frees the admin ports for the plugins that serve {@code admin}. Close the result after their
-     * start.
+     * Frees the admin ports for the plugins of the active node. Close the result after their start.
      */
-    Registration handOverAdminPorts(AdminRouter admin);
+    Registration handOverAdminPorts();
 
     /** Stops the plugins that serve clients, when the node is closed. */
     void stopServing(Set<PluginKind> kinds) throws InterruptedException;

@@ -3,35 +3,23 @@
 
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.AdminRole;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.BackupRoutes;
 import io.mortise.kernel.admin.BanRoutes;
-import io.mortise.kernel.admin.ClientRoutes;
 import io.mortise.kernel.admin.ClusterRoutes;
-import io.mortise.kernel.admin.DelayedRoutes;
-import io.mortise.kernel.admin.ExchangeRoutes;
 import io.mortise.kernel.admin.GroupReaders;
-import io.mortise.kernel.admin.GroupRoutes;
-import io.mortise.kernel.admin.MessageRoutes;
-import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.admin.QueueReaders;
-import io.mortise.kernel.admin.QueueRoutes;
-import io.mortise.kernel.admin.RetainedRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionReaders;
-import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.admin.TenantContents;
 import io.mortise.kernel.admin.TenantRoutes;
-import io.mortise.kernel.admin.TopicConsumerRoutes;
 import io.mortise.kernel.admin.TopicDependents;
-import io.mortise.kernel.admin.TopicFlowRoutes;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.admin.TopicRoutes;
-import io.mortise.kernel.admin.TopologyRoutes;
 import io.mortise.kernel.admin.TraceRoutes;
-import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.client.ClientSupervisor;
@@ -40,17 +28,16 @@ import io.mortise.kernel.config.ClientsConfig;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.delivery.lookup.StampRecovery;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.listener.Listeners;
-import io.mortise.kernel.load.Load;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.LoadService;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.node.PluginEnvironment;
@@ -292,15 +279,13 @@ final class ActiveServices {
         console = access;
         AdminRouter admin = openAdministration(self, access, requests);
         administration = admin;
-        MessageBrowser browser = closings.add(new MessageBrowser(services), MessageBrowser::close);
-        MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing(), quotas);
         var dependents = new TopicDependents(readers, scheduler, readiness::areSessionsReplayed);
         topics.checkDeletionsWith(dependents::requireNone);
-        var load = new Load(environment.metrics());
         topics.checkDiscardsWith(dependents::requireNoneForDiscard);
         var active =
                 new ActiveNode(
                         node.core(),
+                        BrokerLifecycle.version(),
                         role.cluster(),
                         logs,
                         options.partitions(),
@@ -308,25 +293,23 @@ final class ActiveServices {
                         services,
                         positions,
                         transactions,
+                        node.openTransactions(),
+                        held,
+                        queues,
                         sessions,
+                        quotas,
+                        self.tracing(),
                         readiness::areSessionsReplayed,
                         protocols,
                         admin,
-                        readers::add,
-                        load.writingConnectors(),
+                        readers,
                         this::backupSource,
                         options.secretDirectories());
         for (NodeService service : node.core().services().all()) {
             service.activate(active);
         }
-        TopicRoutes.add(admin, topics, protocols, dependents, load.topics());
-        TopicFlowRoutes.add(admin, topics, readers, load);
-        TopicConsumerRoutes.add(admin, topics, readers, sessions.directory());
-        TransactionRoutes.add(admin, topics, node.openTransactions(), protocols, clock);
-        DelayedRoutes.add(admin, topics, held.directory());
-        RetainedRoutes.add(admin, sessions.retainedDirectory());
-        ExchangeRoutes.add(admin, protocols);
-        TopologyRoutes.add(admin, protocols);
+        LoadService load = node.core().services().find(LoadService.class);
+        TopicRoutes.add(admin, topics, protocols, dependents, load == null ? null : load::ratesOf);
         TenantState usage = sessions.tenantState();
         var stateUsage =
                 new QuotaUsage.State(
@@ -343,13 +326,9 @@ final class ActiveServices {
                         new QuotaUsage(quotas, metadata, topics, stateUsage, scheduler),
                         QuotaUsage::close),
                 clock);
-        ClientRoutes.add(admin, listeners, sessions.directory(), load.clients());
-        SessionRoutes.add(admin, sessions.directory(), queues);
         openGroupUpkeep(sessions, access);
         ClientSupervisor supervisor = openSupervision(admin, services);
         replayed.thenRun(() -> serveBrokerNodes.accept(supervisor));
-        GroupRoutes.add(admin, protocols, topics, load);
-        QueueRoutes.add(admin, queues, topics, browser, protocols, load);
         int loops = options.config().eventLoops();
 
         var accessControl =
@@ -374,13 +353,12 @@ final class ActiveServices {
             serving.add(PluginKind.CONNECTOR);
         }
         closings.push(() -> role.stopServing(serving));
-        try (Registration _ = role.handOverAdminPorts(admin)) {
+        try (Registration _ = role.handOverAdminPorts()) {
             plugins.start(serving);
         }
         node.core().services().all().forEach(service -> service.started(active));
         config.started();
-        openMonitoring(sessions, admin)
-                .load(load, topics, queues, readers, listeners.traffic(), protocols);
+        Monitoring.topics(metrics.kernel(), metadata);
         if (!options.isIsolated()) {
             openControl(admin, requests);
         }
@@ -414,15 +392,8 @@ final class ActiveServices {
                         new ClientSupervisor(clients, metadata, services, metrics.kernel()),
                         ClientSupervisor::close);
         BanRoutes.add(admin, supervisor.bans(), clients.flapping(), clock);
-        ClientRoutes.addEvents(admin, supervisor.events());
-        TraceRoutes.add(admin, supervisor.traces());
+        TraceRoutes.add(admin, supervisor.traces(), supervisor.events());
         return supervisor;
-    }
-
-    private Monitoring openMonitoring(SessionRegistry sessions, AdminRouter admin) {
-        return closings.add(new Monitoring(environment), Monitoring::close)
-                .statistics(admin)
-                .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
     }
 
     private CompletionStage<?> replay(
@@ -449,12 +420,11 @@ final class ActiveServices {
     }
 
     private AdminRouter openAdministration(
-            NodeBroker self, ConsoleAccess access, PluginRequests requests) {
-        var origin =
-                new ProfileRoutes.Origin(
-                        directory.nodeId(), role.cluster() == null ? "single" : "active");
-        AdminRouter router = access.newRouter(readiness::health, () -> origin);
-
+            NodeBroker self, ConsoleAccess access, PluginRequests requests) throws IOException {
+        AdminRouter router =
+                access.newRouter(
+                        new AdminRole.Active(
+                                directory.nodeId(), role.cluster() != null, readiness::health));
         router.mount(requests);
         var rules = new AccessRules(metadata);
         var warnings =
@@ -467,7 +437,7 @@ final class ActiveServices {
 
         ClusterRoutes.add(
                 router, self, metadata, role.carrier(), BrokerLifecycle.version(), role.cluster());
-        StorageRoutes.add(router, logs, node.topicNames(), disks::usage);
+        StorageRoutes.add(router, logs, node.topicNames(), disks::usage, () -> false);
         BackupRoutes.add(router, () -> backupSource());
         return router;
     }
@@ -485,7 +455,7 @@ final class ActiveServices {
     private void openControl(AdminRouter admin, PluginRequests requests) {
         ControlServer open = role.control();
         if (open != null) {
-            closings.push(open.route(admin, requests));
+            closings.push(open.route(admin));
             return;
         }
         try {

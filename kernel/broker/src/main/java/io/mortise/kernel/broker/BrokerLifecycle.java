@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.node.Closings;
@@ -10,7 +11,6 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.admin.Administration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ abstract class BrokerLifecycle implements OpenNode {
     }
 
     @Override
-    public Administration administration() {
+    public AdminRouter administration() {
         return started(started(active).administration());
     }
 

@@ -6,7 +6,7 @@ package io.mortise.kernel.broker;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admin.BrokerNodeAdministration;
-import io.mortise.kernel.admin.ProfileRoutes;
+import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.client.RemoteClients;
 import io.mortise.kernel.client.RemoteSupervision;
 import io.mortise.kernel.cluster.ActiveNodeLink;
@@ -213,17 +213,11 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             core.services().find(AppendService.class),
                             settings.eventLoops());
             this.console = new ConsoleAccess(core, security, runtime.config());
+            var role = new BrokerNodeAdministration(link, () -> broker.self().id(), this::health);
             this.admins =
                     new PassiveAdminActivator(
-                            new BrokerNodeAdministration(
-                                    link, console.logins(), scheduler::execute, this::health),
-                            () -> new ProfileRoutes.Origin(broker.self().id(), "broker"),
-                            environment,
-                            listeners,
-                            memory,
-                            security,
-                            console,
-                            relay);
+                            role, environment, listeners, memory, security, console, relay);
+            ClusterRoutes.addForwardedView(admins.api(), role);
             NodeParts.registerAuthenticators(core, security);
             plugins.register(protocols);
             plugins.register(admins);
@@ -232,8 +226,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             closings.push(link::leave);
             link.start(this);
             var _ = admins.openControl(files.root(), plugins, closings);
-            closings.add(new Monitoring(environment), Monitoring::close)
-                    .health(() -> health().ready(), plugins);
+            Monitoring.health(metrics.kernel(), () -> health().ready(), plugins);
             closings.push(this::stopServing);
             closings.push(scheduler.repeat(this::followCluster, FOLLOW_NANOS));
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {

@@ -5,16 +5,17 @@ package io.mortise.kernel.broker;
 import static io.mortise.kernel.config.ListenerConfig.ADMIN;
 
 import io.mortise.kernel.admin.AdminLogins;
+import io.mortise.kernel.admin.AdminRole;
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.admin.ProfileRoutes;
+import io.mortise.kernel.admin.AdminServices;
 import io.mortise.kernel.admin.RequestAudit;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.PluginEnvironment;
-import io.mortise.kernel.profile.Profiler;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SecretFile;
 import io.mortise.kernel.security.AccessRules;
@@ -24,7 +25,6 @@ import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Roles;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.admin.Administration.Health;
 import io.mortise.spi.admin.Pages;
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.security.UserStore;
@@ -36,11 +36,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.function.Supplier;
 
 /**
  * Tracks whether the web console is served and at which URL, and holds the parts of the admin API
- * that outlast a member's activation: the logins, the audit log and the profiler. Thread-safe.
+ * that outlast a member's activation: the logins and the audit log. Thread-safe.
  */
 final class ConsoleAccess {
     private static final String TOKEN_FILE = "admin.token";
@@ -53,15 +52,13 @@ final class ConsoleAccess {
     private final Roles roles;
     private final AdminLogins logins;
     private final boolean firstStart;
-    private final PluginEnvironment environment;
-    private final BrokerSecurity security;
-    private final RequestAudit audit;
-    private final Profiler profiler;
+    private final NodeCore node;
+    private final AdminServices services;
 
     ConsoleAccess(NodeCore node, BrokerSecurity security, CurrentConfig config) throws IOException {
         DiskFileLayer data = node.files();
-        this.environment = node.environment();
-        this.security = security;
+        PluginEnvironment environment = node.environment();
+        this.node = node;
         this.listeners = node.listeners();
         this.config = config;
         this.users = new MetadataUsers(environment.metadata());
@@ -71,21 +68,23 @@ final class ConsoleAccess {
                 SecretFile.readOrCreate(data.root().resolve(TOKEN_FILE), environment.random());
         var sessions = new LoginSessions(environment.clock(), environment.random());
         this.logins = new AdminLogins(token, security, sessions, roles, this::url);
-        this.audit = new RequestAudit(DiskFileLayer.ownerOnly(data.root()), environment.clock());
-        this.profiler = node.closings().add(new Profiler(data), Profiler::close);
-    }
-
-    /** Creates a router that can profile this node. */
-    AdminRouter newRouter(Supplier<Health> health, Supplier<ProfileRoutes.Origin> origin) {
-        var router =
-                new AdminRouter(
+        this.services =
+                new AdminServices(
                         environment.scheduler(),
                         logins,
-                        audit,
+                        new RequestAudit(DiskFileLayer.ownerOnly(data.root()), environment.clock()),
                         security,
-                        health,
-                        environment.metrics()::text);
-        ProfileRoutes.add(router, profiler, origin);
+                        node.services().openApi(),
+                        environment.metrics()::text,
+                        node.alarms()::publicHealth);
+    }
+
+    /** Creates the router of a role, with the node routes of the optional services. */
+    AdminRouter newRouter(AdminRole role) throws IOException {
+        var router = new AdminRouter(services, role);
+        for (NodeService service : node.services().all()) {
+            service.addNodeRoutes(node, router);
+        }
         return router;
     }
 

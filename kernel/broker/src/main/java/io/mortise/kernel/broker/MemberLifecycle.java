@@ -4,7 +4,6 @@ package io.mortise.kernel.broker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.AdminForwarding;
 import io.mortise.kernel.cluster.ClusterBundlePeers;
@@ -297,7 +296,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         listeners().fenceInput(cluster.replicator()::awaitLease);
         serve(this);
         closings.push(stop::stopConnectors);
-        AdminForwarding.serve(cluster.link(), administration()::handle);
+        AdminForwarding.serve(cluster.link(), administration()::handleForwarded);
     }
 
     /** The group has users of its own, who may read its metrics and its status. */
@@ -310,12 +309,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         closings.push(new UsersFileActivation(node, services.security(), cluster).start());
         AdministratorImport.run(
                 options.conf(), environment.metadata(), services.security(), environment.random());
-        AdminForwarding.serve(
-                cluster.link(),
-                request ->
-                        CompletableFuture.supplyAsync(
-                                () -> services.administration().handle(request),
-                                environment.scheduler()::execute));
+        AdminForwarding.serve(cluster.link(), services.administration()::handleForwarded);
         closings.push(node.readiness()::stopping);
         node.readiness().sessionsReplayed();
         node.readiness().started();
@@ -411,8 +405,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     @Override
-    public Registration handOverAdminPorts(AdminRouter admin) {
-        admin.markActiveMember();
+    public Registration handOverAdminPorts() {
         return requireNonNull(passive).handOverAdminPorts();
     }
 

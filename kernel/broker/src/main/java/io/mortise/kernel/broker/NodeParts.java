@@ -165,7 +165,8 @@ final class NodeParts {
                         runtime.files(),
                         listeners,
                         closings);
-        var alarms = new Alarms();
+        var services = new NodeServices();
+        var alarms = new Alarms(services);
         alarms.add(
                 AlarmKind.KEYS_STALE,
                 () -> plugins.withStaleKeys().stream().map(NodeParts::staleKeys));
@@ -183,7 +184,7 @@ final class NodeParts {
                 listeners,
                 plugins,
                 alarms,
-                new NodeServices(),
+                services,
                 closings);
     }
 

@@ -171,9 +171,8 @@ final class NodeStorage {
     void monitor(BooleanSupplier acceptsClients) {
         core.alarms().meter(environment.metrics().kernel());
         readiness.alarms(core.alarms()::active);
-        closings.add(new Monitoring(environment), Monitoring::close)
-                .health(acceptsClients, plugins)
-                .disks(logs.logs(), disks);
+        Monitoring.health(environment.metrics().kernel(), acceptsClients, plugins);
+        Monitoring.disks(environment.metrics().kernel(), logs.logs(), disks);
     }
 
     /**

@@ -3,10 +3,11 @@
 
 package io.mortise.kernel.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.admin.AdminJson;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.InactiveNode;
-import io.mortise.kernel.admin.PassiveAdminApi;
-import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.listener.ConnectionRelay;
@@ -24,6 +25,7 @@ import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.LoginSessions;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.AdminProvider;
@@ -45,7 +47,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.Supplier;
 
 /**
  * Starts the admin plugins that can run on a node that is not the active one. The others stay idle.
@@ -58,18 +59,18 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
     private final BrokerSecurity security;
     private final ConsoleAccess console;
     private final ConnectionRelay relay;
-    private final PassiveAdminApi api;
+    private final AdminRouter api;
     private final AdminOptions relayOptions;
 
     PassiveAdminActivator(
             InactiveNode node,
-            Supplier<ProfileRoutes.Origin> origin,
             PluginEnvironment environment,
             Listeners ports,
             MemoryBudget memory,
             BrokerSecurity security,
             ConsoleAccess console,
-            ConnectionRelay relay) {
+            ConnectionRelay relay)
+            throws IOException {
         this.node = node;
         this.environment = environment;
         this.ports = ports;
@@ -77,17 +78,29 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
         this.security = security;
         this.console = console;
         this.relay = relay;
-        AdminRouter profiling = console.newRouter(node::health, origin);
-        this.api =
-                new PassiveAdminApi(
-                        node, console.logins(), security, environment.metrics()::text, profiling);
+        this.api = console.newRouter(node);
         this.relayOptions =
                 new AdminOptions(
-                        console.logins().adminTokenDigest(), PassiveAdminApi::unavailableResponse);
+                        console.logins().adminTokenDigest(),
+                        PassiveAdminActivator::unavailableResponse);
     }
 
-    Administration api() {
+    AdminRouter api() {
         return api;
+    }
+
+    /** Returns a complete HTTP response with status 503, for a request that cannot be relayed. */
+    private static byte[] unavailableResponse(String why) {
+        String message = "the request was not sent to an active node: " + why;
+        byte[] body = AdminJson.refused(new Refusal(Reason.NOT_READY, message)).body();
+        return ("HTTP/1.1 503 Service Unavailable\r\n"
+                        + "content-type: application/json; charset=utf-8\r\n"
+                        + "cache-control: no-store\r\n"
+                        + "x-content-type-options: nosniff\r\n"
+                        + "connection: close\r\n"
+                        + ("content-length: " + body.length + "\r\n\r\n")
+                        + new String(body, UTF_8))
+                .getBytes(UTF_8);
     }
 
     /** Opens the control socket, or returns null if that fails. */
@@ -95,10 +108,7 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
         try {
             return closings.add(
                     ControlServer.open(
-                            data,
-                            api::handleCommand,
-                            new PluginRequests(plugins),
-                            environment.scheduler()),
+                            data, api, new PluginRequests(plugins), environment.scheduler()),
                     ControlServer::close);
         } catch (IOException failed) {
             LoggerFactory.getLogger(PassiveAdminActivator.class)
@@ -179,7 +189,7 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
                 node.activeNode();
             } catch (RefusedException refused) {
                 received.release();
-                byte[] response = PassiveAdminApi.unavailableResponse(refused.refusal().message());
+                byte[] response = unavailableResponse(refused.refusal().message());
                 connection
                         .channel()
                         .writeAndFlush(Unpooled.wrappedBuffer(response))

@@ -5,10 +5,10 @@ package io.mortise.kernel.broker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.admin.InactiveNode;
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.JournalAdministration;
 import io.mortise.kernel.admin.PassiveAdministration;
-import io.mortise.kernel.admin.ProfileRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
@@ -18,6 +18,7 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Registration;
+import io.mortise.spi.admin.Administration.Health;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The administration of a cluster's member until it is active: the control socket, the admin
@@ -46,7 +48,7 @@ final class PassiveServices {
 
     private final BrokerSecurity security;
     private final ConsoleAccess console;
-    private final InactiveNode administration;
+    private final AdminRouter administration;
 
     private final @Nullable ControlServer control;
 
@@ -68,33 +70,36 @@ final class PassiveServices {
         this.security = NodeParts.security(node.options(), node.core(), closings);
         this.console = new ConsoleAccess(node.core(), security, node.config());
         boolean journal = requireNonNull(node.options().config().cluster()).journal() != null;
+        Supplier<Health> health = node.readiness()::health;
         var member =
                 new PassiveAdministration(
-                        node.directory().nodeId(),
-                        BrokerLifecycle.version(),
-                        cluster,
-                        environment.metadata(),
-                        node.core().listeners(),
-                        console.logins(),
-                        new StorageRoutes(node.logs(), node.topicNames(), node.disks()::usage),
-                        journal ? () -> true : relay::isListening,
-                        node.readiness()::health);
-        this.administration =
-                journal
-                        ? new JournalAdministration(member, cluster, node.readiness()::health)
-                        : member;
+                        cluster, journal ? () -> true : relay::isListening, health);
+        var ofGroup = journal ? new JournalAdministration(member, cluster, health) : null;
         var admins =
                 new PassiveAdminActivator(
-                        administration,
-                        () ->
-                                new ProfileRoutes.Origin(
-                                        cluster.nodeId(), journal ? "journal" : member.role()),
+                        ofGroup == null ? member : ofGroup,
                         environment,
                         node.core().listeners(),
                         node.core().memory(),
                         security,
                         console,
                         relay.connections());
+        this.administration = admins.api();
+        StorageRoutes.add(
+                administration,
+                node.logs(),
+                node.topicNames(),
+                node.disks()::usage,
+                cluster.replicator()::isCopying);
+        ClusterRoutes.addOwnView(
+                administration,
+                node.core().listeners(),
+                environment.metadata(),
+                BrokerLifecycle.version(),
+                cluster);
+        if (ofGroup != null) {
+            ClusterRoutes.addGroupRemoval(administration, ofGroup);
+        }
         this.control = admins.openControl(node.core().files().root(), plugins, closings);
         NodeParts.registerAuthenticators(node.core(), security);
         plugins.register(admins);
@@ -145,7 +150,7 @@ final class PassiveServices {
         return administration.health().ready();
     }
 
-    InactiveNode administration() {
+    AdminRouter administration() {
         return administration;
     }
 

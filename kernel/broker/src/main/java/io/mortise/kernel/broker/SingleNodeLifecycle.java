@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
@@ -240,7 +239,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     @Override
-    public Registration handOverAdminPorts(AdminRouter admin) {
+    public Registration handOverAdminPorts() {
         return () -> {};
     }
 

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.mortise.kernel.plugin.PluginDescriptor.Setting;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.spi.Reason;
@@ -25,6 +31,8 @@ import java.util.stream.Stream;
  * that names the file and every invalid field.
  */
 final class DescriptorParser {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
     private static final Set<String> FIELDS =
             Set.of(
                     "id",
@@ -54,7 +62,7 @@ final class DescriptorParser {
      */
     static PluginDescriptor parse(String file, byte[] json) {
         try {
-            var parser = new DescriptorParser(StreamingJson.object(json));
+            var parser = new DescriptorParser(object(json));
             PluginDescriptor descriptor = parser.descriptor();
             if (parser.faults.isEmpty()) {
                 return descriptor;
@@ -62,6 +70,15 @@ final class DescriptorParser {
             throw refusal(file, String.join("; ", parser.faults));
         } catch (IOException malformed) {
             throw refusal(file, "is not a JSON object: " + malformed.getMessage());
+        }
+    }
+
+    private static Map<String, @Nullable Object> object(byte[] json) throws IOException {
+        try (JsonParser parser = JSON.createParser(json)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("expected a JSON object");
+            }
+            return parser.readValueAs(new TypeReference<Map<String, @Nullable Object>>() {});
         }
     }
 

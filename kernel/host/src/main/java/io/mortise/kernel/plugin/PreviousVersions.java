@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -29,6 +31,7 @@ import java.util.Objects;
  * the way back.
  */
 final class PreviousVersions {
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Logger LOG = LoggerFactory.getLogger(PreviousVersions.class);
     private static final String DIRECTORY = "previous-plugins";
     private static final String BROKER =
@@ -186,7 +189,7 @@ final class PreviousVersions {
     private void write(Previous previous) throws IOException {
         PluginEntry entry = previous.entry();
         byte[] json =
-                StreamingJson.bytes(
+                JSON.writeValueAsBytes(
                         Map.of(
                                 "kind", entry.kind(),
                                 "version", entry.version(),
@@ -209,8 +212,9 @@ final class PreviousVersions {
         try (StorageFile file = data.open(stateFile(id), OpenMode.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), 64 << 10));
             var _ = file.read(bytes, 0);
-            Map<String, @Nullable Object> json = StreamingJson.object(bytes.array());
-            if (json.get("kind") instanceof String kind
+            Map<?, ?> json = JSON.readValue(bytes.array(), Map.class);
+            if (json != null
+                    && json.get("kind") instanceof String kind
                     && json.get("version") instanceof String version
                     && json.get("hash") instanceof String hash
                     && json.get("pinned") instanceof Boolean pinned

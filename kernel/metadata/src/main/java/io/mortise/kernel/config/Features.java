@@ -34,6 +34,7 @@ public final class Features {
     public static final String REMOTE = "remote";
     public static final String INGEST = "ingest";
     public static final String JOURNAL = "journal";
+    public static final String OPERATIONS = "operations";
 
     private static final Features INSTALLED =
             new Features(
@@ -132,11 +133,17 @@ public final class Features {
         if (config.remoteStorage().store() != null) {
             require(REMOTE, "this broker uses an object store");
         }
+        if (config.monitoring().asksForSysTopics()) {
+            require(OPERATIONS, "monitoring.sysIntervalSeconds is set");
+        }
     }
 
-    /** Returns the absent feature that would serve a path below {@code /api/v1}, or null. */
+    /**
+     * Returns the absent feature that would serve a path below {@code /api/v1}, or null. In the
+     * listed prefixes, an asterisk stands for one segment.
+     */
     public @Nullable String absentForRoute(String path) {
-        return absentWith("routes", it -> (path + "/").startsWith(it + "/"));
+        return absentWith("routes", it -> path.matches(it.replace("*", "[^/]+") + "(/.*)?"));
     }
 
     /** Returns the absent feature that would run the plugins of a kind, or null. */

@@ -9,6 +9,7 @@ package io.mortise.kernel.config;
  * @param oldTransactionSeconds the age at which an open transaction raises an alarm
  */
 public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds) {
+    private static final int SYS_INTERVAL_SECONDS = 10;
     private static final int OLD_TRANSACTION_SECONDS = 300;
 
     /** Creates the settings with the default age for old transactions. */
@@ -16,10 +17,15 @@ public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds
         this(sysIntervalSeconds, OLD_TRANSACTION_SECONDS);
     }
 
+    /** Returns true if the {@code $SYS} topics have another interval than the default. */
+    boolean asksForSysTopics() {
+        return sysIntervalSeconds != 0 && sysIntervalSeconds != SYS_INTERVAL_SECONDS;
+    }
+
     static MonitoringConfig read(Section section) throws ConfigException {
         var config =
                 new MonitoringConfig(
-                        section.integer("sysIntervalSeconds", 10, 0, 86_400),
+                        section.integer("sysIntervalSeconds", SYS_INTERVAL_SECONDS, 0, 86_400),
                         section.integer(
                                 "oldTransactionSeconds",
                                 OLD_TRANSACTION_SECONDS,

@@ -150,7 +150,7 @@ final class ImageRecords {
                 generation.partitions());
     }
 
-    static PartitionPut put(TopicEntry topic, PartitionEntry partition) {
+    private static PartitionPut put(TopicEntry topic, PartitionEntry partition) {
         return new PartitionPut(
                 topic.id().uuid(),
                 partition.partition(),

@@ -4,13 +4,11 @@ package io.mortise.kernel.metadata;
 
 import io.mortise.kernel.metadata.MetadataRecord.ClusterNamed;
 import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
-import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Broker.ProducerIdBlock;
 import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.plugin.Metrics;
@@ -244,29 +242,6 @@ public final class Metadata implements AutoCloseable {
                     return new Change<>(
                             List.of(new ProducerIdsTaken(first + PRODUCER_ID_BLOCK)),
                             new ProducerIdBlock(first, PRODUCER_ID_BLOCK));
-                });
-    }
-
-    /** Increments a partition's leader epoch, and completes with the new epoch. */
-    public CompletionStage<Integer> nextLeaderEpoch(TopicId topicId, int partition) {
-        return change(
-                now -> {
-                    TopicEntry topic = now.topic(topicId);
-                    if (topic == null || partition >= topic.partitions().size()) {
-                        throw new RefusedException(
-                                Reason.UNKNOWN_TOPIC,
-                                "no partition " + partition + " of topic id " + topicId);
-                    }
-                    PartitionEntry old = topic.partitions().get(partition);
-                    PartitionEntry next =
-                            new PartitionEntry(
-                                    partition,
-                                    old.leader(),
-                                    old.server(),
-                                    old.shard(),
-                                    old.leaderEpoch() + 1);
-                    PartitionPut put = ImageRecords.put(topic, next);
-                    return new Change<>(List.of(put), next.leaderEpoch());
                 });
     }
 

@@ -58,7 +58,8 @@ public abstract class MetadataLogSuite {
     void keepsWhatWasCommitted() throws Exception {
         await(metadata.nameCluster("cluster-of-22-characte"));
         TopicId topic = await(createTopic("factory", 4));
-        assertThat(await(metadata.nextLeaderEpoch(topic, 2))).isEqualTo(1);
+        var epoch = new PartitionPut(topic.uuid(), 2, 0, 0, 2, 1);
+        await(metadata.change(_ -> new Change<>(List.of(epoch), epoch)));
         reopen();
         MetadataImage image = metadata.image();
         assertThat(image.clusterId()).isEqualTo("cluster-of-22-characte");

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataLog;
+import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.Shards;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.Durability;
@@ -474,7 +476,8 @@ final class BrokerTopicsTest {
     @Test
     void tellsTheHostOfANewEpoch() throws Exception {
         Topic topic = await(topics.create(spec("t", 2, Map.of())));
-        await(metadata.nextLeaderEpoch(topic.id(), 1));
+        var epoch = new PartitionPut(topic.id().uuid(), 1, 0, 0, 1, 1);
+        await(metadata.change(_ -> new Change<>(List.of(epoch), epoch)));
         assertThat(host.told).endsWith("assigned t-1 epoch 1");
     }
 

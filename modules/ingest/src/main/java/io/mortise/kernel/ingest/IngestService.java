@@ -5,6 +5,7 @@ package io.mortise.kernel.ingest;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.spi.protocol.AppendStream;
@@ -12,11 +13,16 @@ import io.mortise.spi.protocol.Connection;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * Adds the lanes to a broker node, and their intakes to the active node. It stays idle without the
  * module of the object store.
  */
 public final class IngestService implements AppendService {
+    public static final AlarmKind WRITE_FALLBACK =
+            new AlarmKind(230, "write-fallback", "the alarm write-fallback is active");
+
     private volatile @Nullable NodeLanes lanes;
     private volatile @Nullable NodeIntakes intakes;
     private volatile @Nullable PackPlace groups;
@@ -29,6 +35,11 @@ public final class IngestService implements AppendService {
     @Override
     public int order() {
         return 30;
+    }
+
+    @Override
+    public List<AlarmKind> alarmKinds() {
+        return List.of(WRITE_FALLBACK);
     }
 
     @Override

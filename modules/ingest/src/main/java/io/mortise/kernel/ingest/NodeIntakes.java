@@ -16,7 +16,6 @@ import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.node.ActiveNode;
-import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.remote.PackAdmission;
 import io.mortise.kernel.remote.TierService;
@@ -60,7 +59,7 @@ final class NodeIntakes {
                         name -> node.protocols().with(AppendGuard.class).get(name),
                         requireNonNull(node.core().services().find(ObjectStoreService.class))
                                 .tiering());
-        node.core().alarms().add(AlarmKind.WRITE_FALLBACK, this::fallbacks);
+        node.core().alarms().add(IngestService.WRITE_FALLBACK, this::fallbacks);
     }
 
     private boolean mayWrite(Client client, String topic) {

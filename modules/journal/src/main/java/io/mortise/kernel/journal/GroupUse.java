@@ -14,7 +14,6 @@ import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.ingest.IngestService;
 import io.mortise.kernel.node.ActiveNode;
-import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.Alarms;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.NodeCore;
@@ -85,10 +84,10 @@ final class GroupUse {
 
     private static void watch(ActiveNode node, KnownGroups groups, GroupMonitor monitor) {
         Alarms alarms = node.core().alarms();
-        alarms.add(AlarmKind.GROUP_UNAVAILABLE, monitor::unavailableAlarms);
-        alarms.add(AlarmKind.GROUP_FULL, monitor::fullAlarms);
+        alarms.add(JournalService.GROUP_UNAVAILABLE, monitor::unavailableAlarms);
+        alarms.add(JournalService.GROUP_FULL, monitor::fullAlarms);
         alarms.add(
-                AlarmKind.WRITE_FALLBACK,
+                IngestService.WRITE_FALLBACK,
                 () ->
                         monitor.isWithoutGroup()
                                         && node.topics().all().stream()

@@ -18,6 +18,7 @@ import io.mortise.spi.Refusal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -26,11 +27,20 @@ import java.util.stream.Stream;
  * that it depends on, which an application may exclude.
  */
 public final class JournalService implements JournalRole {
+    static final AlarmKind GROUP_UNAVAILABLE =
+            new AlarmKind(240, "group-unavailable", "a journal group cannot be used");
+    static final AlarmKind GROUP_FULL = new AlarmKind(250, "group-full", "a journal group is full");
+
     private volatile @Nullable GroupLeadership leadership;
 
     @Override
     public int order() {
         return 25;
+    }
+
+    @Override
+    public List<AlarmKind> alarmKinds() {
+        return List.of(GROUP_UNAVAILABLE, GROUP_FULL);
     }
 
     @Override
@@ -63,7 +73,7 @@ public final class JournalService implements JournalRole {
                                 new GroupReporter(
                                         node, cluster, ledgers, own, server.appends(), exit),
                                 GroupReporter::close);
-        node.alarms().add(AlarmKind.GROUP_UNAVAILABLE, () -> Stream.ofNullable(reporter.problem()));
+        node.alarms().add(GROUP_UNAVAILABLE, () -> Stream.ofNullable(reporter.problem()));
         environment
                 .metrics()
                 .kernel()

@@ -84,12 +84,14 @@ final class PassiveRouter extends ByteToMessageDecoder {
         }
         String path = new QueryStringDecoder(request.uri()).rawPath();
         return switch (path) {
-            case "/metrics", ResourceHandler.PROFILE -> true;
+            case "/metrics" -> true;
             case "/api/v1/cluster" ->
                     request.method().equals(HttpMethod.GET) && !mayHaveSession(request);
             case CallerResolver.LOGIN -> false;
             default ->
-                    CallerResolver.isPublic(path) && !WebSocketUpgrades.asksForWebSocket(request);
+                    plugin.administration().isNodeRoute(path)
+                            || (CallerResolver.isPublic(path)
+                                    && !WebSocketUpgrades.asksForWebSocket(request));
         };
     }
 

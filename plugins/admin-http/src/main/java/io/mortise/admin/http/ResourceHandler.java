@@ -42,8 +42,6 @@ import java.util.stream.Collectors;
  * kernel processes a request, so pipelined requests are answered in order.
  */
 final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    static final String PROFILE = "/api/v1/profile";
-
     private static final String IN_SYNC = "/health/in-sync";
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
@@ -110,9 +108,12 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             send(context, request, handlePublic(request, uri.rawPath()));
         } else if (uri.rawPath().equals("/metrics")) {
             send(context, request, aside(() -> metrics(who)));
-        } else if (uri.rawPath().equals(PROFILE) && callers.connection().relayEndpoint() != null) {
-            // A node of an older release relays this request, which is not meant for this node.
-            refuse(context, "the addressed node cannot be profiled through this port or release");
+        } else if (callers.connection().relayEndpoint() != null
+                && administration.isNodeRoute(uri.rawPath())) {
+            refuse(
+                    context,
+                    "the addressed node cannot answer this request through this port, or with its"
+                            + " release and features");
         } else if (EventStream.wanted(request)) {
             EventStream.open(context, callers, streams, unsent, request, forwarded(request, uri));
         } else {

@@ -16,6 +16,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.LoadService;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.PendingMigration;
@@ -28,16 +29,30 @@ import io.mortise.spi.Registration;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
 /** Runs the connectors of the active node. */
 public final class ConnectorService implements NodeService {
+    private static final AlarmKind SOURCE_INCOMPLETE =
+            new AlarmKind(
+                    110,
+                    "source-incomplete",
+                    "the topics of a connector may differ from its source");
+    private static final AlarmKind CONNECTOR_UNASSIGNED =
+            new AlarmKind(120, "connector-unassigned", "the plugin of a connector is not running");
+
     private @Nullable ConnectorRuntime runtime;
     private Registration expectation = () -> {};
 
     @Override
     public int order() {
         return 10;
+    }
+
+    @Override
+    public List<AlarmKind> alarmKinds() {
+        return List.of(SOURCE_INCOMPLETE, CONNECTOR_UNASSIGNED);
     }
 
     @Override
@@ -51,6 +66,7 @@ public final class ConnectorService implements NodeService {
         PluginEnvironment environment = core.environment();
         Metadata metadata = environment.metadata();
         PendingMigration.run(core.files(), () -> SinkMigration.run(metadata));
+        LoadService load = core.services().find(LoadService.class);
         var services =
                 new ConnectorServices(
                         node.topics(),
@@ -70,7 +86,7 @@ public final class ConnectorService implements NodeService {
                                                 ? node.sessions().copies()
                                                 : null,
                                 environment.scheduler()),
-                        node.writers()::add,
+                        load == null ? (_, _, _) -> {} : load::countWrites,
                         new CopyFreeTopics(metadata)::contains);
         var secrets =
                 new SecretReferences(
@@ -88,14 +104,12 @@ public final class ConnectorService implements NodeService {
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
         FormatRoutes.add(node.admin(), services.formats(), environment.random());
         node.readers()
-                .accept(
-                        new ConnectorReaders(
-                                connectors, new SinkLags(connectors, node.positions())));
-        node.readers().accept(new TableReaders(connectors));
-        core.alarms().add(AlarmKind.SOURCE_INCOMPLETE, () -> connectors.sourceWarnings().stream());
+                .add(new ConnectorReaders(connectors, new SinkLags(connectors, node.positions())));
+        node.readers().add(new TableReaders(connectors));
+        core.alarms().add(SOURCE_INCOMPLETE, () -> connectors.sourceWarnings().stream());
         core.alarms()
                 .add(
-                        AlarmKind.CONNECTOR_UNASSIGNED,
+                        CONNECTOR_UNASSIGNED,
                         () -> connectors.unassigned().stream().map(ConnectorService::unassigned));
         core.plugins()
                 .register(

@@ -24,18 +24,33 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Connects a node to its object store, and runs tiering on the active node. */
 public final class ObjectStoreService implements RemoteService {
+    private static final AlarmKind REMOTE_UNAVAILABLE =
+            new AlarmKind(190, "remote-unavailable", "the object store cannot be used");
+    private static final AlarmKind REMOTE_FENCED =
+            new AlarmKind(200, "remote-fenced", "the object store does not belong to this broker");
+    private static final AlarmKind REMOTE_AHEAD =
+            new AlarmKind(210, "remote-ahead", "the object store is newer than this broker's data");
+    private static final AlarmKind REMOTE_BEHIND =
+            new AlarmKind(220, "remote-behind", "the object store is not up to date");
+
     private volatile @Nullable RemoteStorage storage;
     private volatile @Nullable TierService tiering;
 
     @Override
     public int order() {
         return 20;
+    }
+
+    @Override
+    public List<AlarmKind> alarmKinds() {
+        return List.of(REMOTE_UNAVAILABLE, REMOTE_FENCED, REMOTE_AHEAD, REMOTE_BEHIND);
     }
 
     @Override
@@ -54,11 +69,10 @@ public final class ObjectStoreService implements RemoteService {
         storage = opened;
         node.closings().push(opened.open(logs));
         StoreMonitor monitor = opened.monitor();
-        node.alarms()
-                .add(AlarmKind.REMOTE_UNAVAILABLE, () -> Stream.ofNullable(monitor.unavailable()));
-        node.alarms().add(AlarmKind.REMOTE_FENCED, () -> Stream.ofNullable(monitor.fenced()));
-        node.alarms().add(AlarmKind.REMOTE_AHEAD, () -> Stream.ofNullable(monitor.ahead()));
-        node.alarms().add(AlarmKind.REMOTE_BEHIND, () -> Stream.ofNullable(monitor.behind()));
+        node.alarms().add(REMOTE_UNAVAILABLE, () -> Stream.ofNullable(monitor.unavailable()));
+        node.alarms().add(REMOTE_FENCED, () -> Stream.ofNullable(monitor.fenced()));
+        node.alarms().add(REMOTE_AHEAD, () -> Stream.ofNullable(monitor.ahead()));
+        node.alarms().add(REMOTE_BEHIND, () -> Stream.ofNullable(monitor.behind()));
     }
 
     @Override

@@ -1,0 +1,65 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
+
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Figures of topics and partitions that need no read of their records. */
+public final class TopicFigures {
+    private TopicFigures() {}
+
+    /** Returns the partitions of a topic that this node serves. */
+    public static Stream<Partition> partitions(Topic topic) {
+        return IntStream.range(0, topic.partitionCount())
+                .mapToObj(topic::partition)
+                .filter(Objects::nonNull);
+    }
+
+    /** Returns the number of offsets in a partition that are not transaction markers. */
+    public static long messagesIn(Partition partition) {
+        long start = partition.logStartOffset();
+        long end = Math.max(start, partition.highWatermark());
+        long markers =
+                partition instanceof TransactionalPartition log
+                        ? log.markersBetween(start, end)
+                        : 0;
+        return Math.max(0, end - start - markers);
+    }
+
+    /** Counts the offsets of a topic that readers of committed records cannot see yet. */
+    static long hiddenIn(Topic topic) {
+        return partitions(topic).mapToLong(TopicFigures::hiddenIn).sum();
+    }
+
+    public static long hiddenIn(Partition partition) {
+        long highWatermark = partition.highWatermark(); // Read first: both may advance.
+        return Math.max(0, highWatermark - partition.lastStableOffset());
+    }
+
+    /** Returns how many records before {@code end} the group has not confirmed. */
+    public static long lag(Position position, long end) {
+        return Math.max(0, end - position.offset() - position.confirmedBeyond());
+    }
+
+    /**
+     * Returns the partition's high watermark, or -1 if the partition is unavailable or the topic
+     * has been deleted.
+     */
+    public static long end(Topics topics, TenantId tenant, Position position) {
+        Topic topic = topics.find(tenant, position.topic());
+        Partition partition =
+                topic == null || position.partition() >= topic.partitionCount()
+                        ? null
+                        : topic.partition(position.partition());
+        return partition == null ? -1 : partition.highWatermark();
+    }
+}

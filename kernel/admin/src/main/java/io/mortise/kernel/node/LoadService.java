@@ -1,0 +1,15 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.node;
+
+import io.mortise.kernel.traffic.Rates;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Topic;
+
+/** The service that measures the load of the active node. It is activated before the others. */
+public interface LoadService extends NodeService {
+    Rates ratesOf(Topic topic);
+
+    /** Counts a batch of messages that a connector has written. */
+    void countWrites(String connector, TopicId topic, long messages);
+}

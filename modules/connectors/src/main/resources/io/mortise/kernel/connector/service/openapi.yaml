@@ -1,0 +1,441 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The routes of the feature connectors. The broker merges this fragment into the kernel's openapi.yaml.
+paths:
+
+  /connectors:
+    get:
+      operationId: listConnectors
+      tags: [connectors]
+      summary: List connectors
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [connectors]
+                properties: {connectors: {type: array, items: {$ref: '#/components/schemas/Connector'}}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: createConnector
+      tags: [connectors]
+      summary: Create a connector
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/validate:
+    post:
+      operationId: validateConnector
+      tags: [connectors]
+      summary: Validate settings without creating a connector
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - name: keepSecrets
+          in: query
+          schema: {type: boolean}
+          description: If true, the value `***` stands for that of the stored connector with this name, tenant and plugin, provided that the caller may `alter` it
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [valid, errors]
+                properties:
+                  valid: {type: boolean}
+                  changedSettings:
+                    type: array
+                    items: {type: string}
+                    description: The settings that differ from those of the stored connector of this name. Present if it exists and the caller may `alter` it
+                  errors:
+                    type: array
+                    items: {type: object, required: [setting, message], properties: {setting: {type: string}, message: {type: string}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/test:
+    post:
+      operationId: testNewConnector
+      tags: [connectors]
+      summary: Test the connection to the external system without creating a connector (30 s timeout)
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorTest'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/try:
+    post:
+      operationId: tryNewConnector
+      tags: [connectors]
+      summary: Preview a sink's output without creating a connector
+      description: Needs `create` on the connector, `read` on its topics and `write` on a processor's outputs.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, plugin]
+              properties:
+                name: {type: string, pattern: '^[a-zA-Z0-9._-]{1,100}$'}
+                plugin: {type: string}
+                topics: {type: array, items: {type: string}}
+                settings: {$ref: '#/components/schemas/Settings'}
+                sample: {$ref: '#/components/schemas/SampleRecord'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: The number of stored records to preview if no sample is given; 5 by default}
+              additionalProperties: false
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnector
+      tags: [connectors]
+      summary: Show a connector
+      description: Needs `describe` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+    patch:
+      operationId: alterConnector
+      tags: [connectors]
+      summary: Change topics or settings
+      description: A secret that is sent as *** keeps its current value. Needs `alter` on the connector.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {topics: {type: array, items: {type: string}}, settings: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteConnector
+      tags: [connectors]
+      summary: Delete a connector
+      description: Needs `delete` on the connector.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/pause:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: pauseConnector
+      tags: [connectors]
+      summary: Pause a connector
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/resume:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: resumeConnector
+      tags: [connectors]
+      summary: Resume a connector
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/restart:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: restartConnector
+      tags: [connectors]
+      summary: Restart all tasks of a connector
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/replay:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: replayConnector
+      tags: [connectors]
+      summary: Replay a connector's dead letters
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/tasks/{task}/restart:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}]
+    post:
+      operationId: restartConnectorTask
+      tags: [connectors]
+      summary: Restart one task
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/test:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: testConnector
+      tags: [connectors]
+      summary: Test a connector's connection to its external system (30 s timeout)
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorTest'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/try:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: tryConnector
+      tags: [connectors]
+      summary: Preview a sink's output
+      description: Needs `alter` on the connector and `read` on its topics.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                sample: {$ref: '#/components/schemas/SampleRecord'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: The number of stored records to preview if no sample is given; 5 by default}
+              additionalProperties: false
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/positions:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnectorPositions
+      tags: [connectors]
+      summary: Show a connector's positions
+      description: Needs `describe` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+    patch:
+      operationId: moveConnectorPositions
+      tags: [connectors]
+      summary: Change the positions of a paused connector
+      description: Needs `alter` on the connector.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [positions]
+              properties: {positions: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: resetConnectorPositions
+      tags: [connectors]
+      summary: Reset all positions of a paused connector to the start
+      description: Needs `alter` on the connector.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /formats/{name}/decode:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: decodeValues
+      tags: [connectors]
+      summary: Convert values of a format, such as avro or protobuf, to JSON
+      description: Needs `create` on the connector `*`. The results may have 8 MiB in all. Answers 503 if a schema registry is unavailable.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                settings: {$ref: '#/components/schemas/Settings', description: The settings of the format without a prefix. References to secrets are not resolved}
+                values: {type: array, maxItems: 200, items: {type: string, contentEncoding: base64}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results]
+                properties:
+                  results:
+                    type: array
+                    description: For each value, either its JSON or the reason why it cannot be decoded
+                    items: {type: object, properties: {json: {type: string}, error: {type: string}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connector-plugins:
+    get:
+      operationId: listConnectorTypes
+      tags: [connectors]
+      summary: List the connector types that plugins provide
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [connectorPlugins]
+                properties: {connectorPlugins: {type: array, items: {$ref: '#/components/schemas/ConnectorType'}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connector-plugins/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnectorType
+      tags: [connectors]
+      summary: Show the settings of a connector type
+      description: Needs `describe` on the plugin.
+      parameters: [{name: type, in: query, schema: {type: string}, description: 'The connector type, if the plugin provides several'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/ConnectorType'}
+                  - type: object
+                    required: [schema]
+                    properties:
+                      schema:
+                        type: object
+                        additionalProperties: true
+                        description: A JSON Schema. x-order, x-group and x-depends-on are hints for rendering forms
+        default: {$ref: '#/components/responses/Refused'}
+
+components:
+  parameters:
+    task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
+  responses:
+    Connector: {description: The connector, content: {application/json: {schema: {$ref: '#/components/schemas/Connector'}}}}
+    ConnectorPositions:
+      description: The connector's positions, by partition
+      content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorPositions'}}}
+    ConnectorTest: {description: The test result, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
+  schemas:
+    ConnectorState:
+      type: object
+      required: [state, attempts, lastError, written, rejected, lastRejected, lag]
+      properties:
+        state: {type: string, x-extensible-enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
+        attempts: {type: integer, description: The number of starts since the last success}
+        lastError: {type: string, description: "The last error, or a warning while the connector runs. Empty if there is none"}
+        written: {type: integer, format: int64}
+        rejected: {type: integer, format: int64}
+        counters:
+          type: object
+          description: What a processor has counted since its tasks started, such as late_records
+          additionalProperties: {type: integer, format: int64}
+        lastRejected: {type: array, items: {type: string}}
+        lag:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, position, lag]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              position: {type: integer, format: int64}
+              lag: {type: integer, format: int64}
+    Connector:
+      type: object
+      required: [name, tenant, plugin, topics, settings, paused, status]
+      properties:
+        name: {type: string}
+        tenant: {type: string}
+        plugin: {type: string}
+        topics: {type: array, items: {type: string}}
+        settings: {$ref: '#/components/schemas/Texts', description: Secrets are shown as ***}
+        paused: {type: boolean}
+        status:
+          allOf:
+            - {$ref: '#/components/schemas/ConnectorState'}
+            - type: object
+              required: [tasks]
+              properties:
+                tasks:
+                  type: array
+                  items:
+                    allOf:
+                      - {$ref: '#/components/schemas/ConnectorState'}
+                      - {type: object, required: [task], properties: {task: {type: integer}}}
+    NewConnector:
+      type: object
+      required: [name, plugin]
+      properties:
+        name: {type: string, pattern: '^[a-zA-Z0-9._-]{1,100}$'}
+        plugin: {type: string}
+        topics: {type: array, items: {type: string}}
+        settings: {$ref: '#/components/schemas/Settings'}
+        paused: {type: boolean}
+      additionalProperties: false
+    ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: The reason if the test failed}}}
+    SampleRecord:
+      type: object
+      properties:
+        topic: {type: string, description: A topic name or a full MQTT topic. The sink's first topic by default}
+        key: {type: string}
+        value: {type: string, description: Absent for a tombstone}
+        headers:
+          type: array
+          items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: string}}, additionalProperties: false}
+        retain: {type: boolean}
+      additionalProperties: false
+    ConnectorTrial:
+      type: object
+      required: [notes, records]
+      properties:
+        notes: {type: array, items: {type: string}}
+        records:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, offset, action, target, content, note]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              offset: {type: integer, format: int64}
+              action: {type: string, description: 'The sink''s operation, `emit` for each record that a processor emits, `reject`, `skip`, or `receive` if the sink has no preview'}
+              target: {type: string}
+              content: {type: string}
+              note: {type: string}
+    ConnectorPositions: {type: object, required: [positions], properties: {positions: {$ref: '#/components/schemas/Texts'}}}
+    ConnectorType:
+      type: object
+      required: [plugin, type, direction, description, guarantee]
+      properties:
+        plugin: {type: string}
+        type: {type: string}
+        direction: {type: string, x-extensible-enum: [sink, source]}
+        description: {type: string}
+        guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}

@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Copyright 2026 the Mortise authors -->
+<!-- SPDX-License-Identifier: Apache-2.0 -->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>io.mortise</groupId>
+        <artifactId>mortise-kernel-modules</artifactId>
+        <version>0.9.0-SNAPSHOT</version>
+        <relativePath>../../kernel/pom.xml</relativePath>
+    </parent>
+
+    <artifactId>mortise-kernel-operations</artifactId>
+    <name>Mortise kernel: operations</name>
+    <description>The views of messages, queues and clients, the samplers of the load, and the profiler.</description>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-admin</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
+    </dependencies>
+</project>

@@ -1,0 +1,234 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.load;
+
+import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.metrics.MeteredScope;
+import io.mortise.kernel.metrics.ReaderProgress;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Reports the lag of consumer groups. The protocols are polled in the background, because a scrape
+ * must not block, and the interval grows with the number of groups. Clients choose group names, so
+ * only the groups with the highest lag get their own series.
+ */
+public final class GroupMetrics implements AutoCloseable {
+    /** The maximum number of groups that get their own series. */
+    static final int MAX_NAMED = 100;
+
+    private static final int LONGEST_NAME = 255;
+    private static final int GROUPS_PER_TICK = 500;
+    private static final long TICK_SECONDS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
+
+    private record Name(String tenant, String group) {}
+
+    private record State(Name name, long lag, long members) {
+        State plus(State other) {
+            return new State(name, lag + other.lag, members + other.members);
+        }
+    }
+
+    private static final Comparator<State> FURTHEST_FIRST =
+            Comparator.comparingLong(State::lag).reversed().thenComparing(it -> it.name().group());
+
+    private final BrokerMetrics metrics;
+    private final Supplier<List<ConsumerGroups>> protocols;
+    private final Supplier<Collection<TenantId>> tenants;
+    private final Topics topics;
+    private final Consumer<List<ReaderProgress>> observer;
+    private final Registration ticks;
+    private volatile Map<Name, State> named = Map.of();
+    private volatile int groups;
+    private volatile long lag;
+    private volatile boolean closed;
+
+    // Used only by the polling task.
+    private final Map<Name, Registration> series = new HashMap<>();
+    private int ticksToSkip;
+
+    /**
+     * Starts polling, which continues until this object is closed.
+     *
+     * @param protocols supplies the running protocols that have consumer groups
+     * @param observer receives the positions of all groups after each poll
+     */
+    public GroupMetrics(
+            BrokerMetrics metrics,
+            Scheduler scheduler,
+            Supplier<List<ConsumerGroups>> protocols,
+            Supplier<Collection<TenantId>> tenants,
+            Topics topics,
+            Consumer<List<ReaderProgress>> observer) {
+        this.observer = observer;
+        this.metrics = metrics;
+        this.protocols = protocols;
+        this.tenants = tenants;
+        this.topics = topics;
+        metrics.kernel().gauge("mortise_consumer_groups", "Consumer groups", () -> groups);
+        metrics.kernel()
+                .gauge(
+                        "mortise_consumer_groups_lag_records",
+                        "Total lag of all consumer groups in records",
+                        () -> lag);
+        this.ticks = scheduler.repeat(this::tick, TimeUnit.SECONDS.toNanos(TICK_SECONDS));
+    }
+
+    private void tick() {
+        if (ticksToSkip-- > 0) {
+            return;
+        }
+        try {
+            List<State> all = new ArrayList<>();
+            List<ReaderProgress> positions = new ArrayList<>();
+            for (ConsumerGroups protocol : protocols.get()) {
+                for (TenantId tenant : tenants.get()) {
+                    ask(protocol, tenant, all, positions);
+                }
+            }
+            show(all);
+            observer.accept(positions);
+        } catch (TimeoutException slow) {
+            LOG.debug(
+                    "The query for consumer groups timed out; their metrics keep the previous"
+                            + " values",
+                    slow);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        ticksToSkip = groups / GROUPS_PER_TICK;
+    }
+
+    private void ask(
+            ConsumerGroups protocol,
+            TenantId tenant,
+            List<State> all,
+            List<ReaderProgress> positions)
+            throws InterruptedException, TimeoutException {
+        Collection<String> names = answer(protocol.groupNames(tenant));
+        for (String name : names == null ? List.<String>of() : names) {
+            Group group = closed ? null : answer(protocol.group(tenant, name));
+            if (group != null) {
+                long behind = 0;
+                for (Position it : group.positions()) {
+                    long lagOfPartition = lag(tenant, it);
+                    behind += lagOfPartition;
+                    positions.add(
+                            new ReaderProgress(
+                                    tenant,
+                                    name,
+                                    it.topic(),
+                                    it.offset() + it.confirmedBeyond(),
+                                    lagOfPartition));
+                }
+                all.add(new State(new Name(tenant.name(), name), behind, group.members().size()));
+            }
+        }
+    }
+
+    /**
+     * Waits for a query's result. Returns null if the query failed, for example because the group
+     * was deleted or its plugin is stopping.
+     */
+    private static <T> @Nullable T answer(CompletionStage<T> asked)
+            throws InterruptedException, TimeoutException {
+        try {
+            return asked.toCompletableFuture().get(TICK_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException refused) {
+            LOG.debug(
+                    "A consumer group is omitted from the metrics because its query failed",
+                    refused);
+            return null;
+        }
+    }
+
+    /** Returns the lag in one partition, excluding records that retention has deleted. */
+    private long lag(TenantId tenant, Position position) {
+        Topic topic = topics.find(tenant, position.topic());
+        Partition log =
+                topic == null || position.partition() >= topic.partitionCount()
+                        ? null
+                        : topic.partition(position.partition());
+        return log == null
+                ? 0
+                : Math.max(
+                        0,
+                        log.highWatermark()
+                                - Math.max(position.offset(), log.logStartOffset())
+                                - position.confirmedBeyond());
+    }
+
+    private void show(List<State> all) {
+        // Groups with the same name in different protocols share one series.
+        Map<Name, State> byName = new HashMap<>();
+        all.forEach(it -> byName.merge(it.name(), it, State::plus));
+        Map<Name, State> furthest = new HashMap<>();
+        byName.values().stream()
+                .filter(it -> it.name().group().length() <= LONGEST_NAME)
+                .sorted(FURTHEST_FIRST)
+                .limit(MAX_NAMED)
+                .forEach(it -> furthest.put(it.name(), it));
+        for (Name name : List.copyOf(series.keySet())) {
+            if (!furthest.containsKey(name)) {
+                series.remove(name).close();
+            }
+        }
+        named = furthest;
+        groups = all.size();
+        lag = all.stream().mapToLong(State::lag).sum();
+        furthest.keySet().forEach(name -> series.computeIfAbsent(name, this::register));
+    }
+
+    private Registration register(Name name) {
+        MeteredScope scope = metrics.scope();
+        String[] labels = {"tenant", name.tenant(), "group", name.group()};
+        scope.gauge(
+                "mortise_consumer_group_lag_records",
+                "Lag of a consumer group: records that it has not committed yet",
+                () -> value(name, State::lag),
+                labels);
+        scope.gauge(
+                "mortise_consumer_group_members",
+                "Clients in a consumer group",
+                () -> value(name, State::members),
+                labels);
+        return scope;
+    }
+
+    private double value(Name name, ToLongFunction<State> figure) {
+        State state = named.get(name);
+        return state == null ? Double.NaN : (double) figure.applyAsLong(state);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        ticks.close();
+    }
+}

@@ -1,0 +1,170 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.operations;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Computes the new positions that a reset request asks for. Does not change the group. */
+final class GroupReset {
+    private enum Target {
+        EARLIEST,
+        LATEST,
+        TIME,
+        OFFSET
+    }
+
+    /**
+     * The change of one position.
+     *
+     * @param from the current offset, or null if the group has none in the partition
+     * @param lag the lag after the reset
+     */
+    record Move(String topic, int partition, @Nullable Long from, long to, long lag) {}
+
+    private final AdminCall call;
+    private final Topics topics;
+    private final Target target;
+    private final long timestampMillis;
+    private final long offset;
+    private final @Nullable String onlyTopic;
+    private final int onlyPartition;
+    private final boolean preview;
+
+    private GroupReset(AdminCall call, Topics topics, AdminCall.Body body) {
+        this.call = call;
+        this.topics = topics;
+        this.target = body.choice("to", Target.class, Target.LATEST);
+        this.timestampMillis = argument(body, "timestamp", target == Target.TIME, "time");
+        this.offset = argument(body, "offset", target == Target.OFFSET, "offset");
+        this.onlyTopic = body.optional("topic");
+        this.onlyPartition = body.integer("partition", -1);
+        this.preview = body.flag("preview");
+    }
+
+    /**
+     * Parses the request. Refuses a body that has no target, or has members that do not apply to
+     * the target.
+     */
+    static GroupReset of(AdminCall call, Topics topics) {
+        AdminCall.Body body =
+                call.body("to", "timestamp", "offset", "topic", "partition", "preview");
+        if (!body.has("to")) {
+            throw AdminCall.invalid("'to' is missing: use earliest, latest, time or offset");
+        }
+        if (body.has("partition") && (!body.has("topic") || body.integer("partition", 0) < 0)) {
+            throw AdminCall.invalid("'partition' is counted from 0, and needs a 'topic'");
+        }
+        return new GroupReset(call, topics, body);
+    }
+
+    private static long argument(AdminCall.Body body, String name, boolean needed, String target) {
+        long value = body.number(name, -1);
+        if (needed && value < 0) {
+            throw AdminCall.invalid("'to': '%s' needs '%s', 0 or more".formatted(target, name));
+        }
+        if (!needed && body.has(name)) {
+            throw AdminCall.invalid("'%s' is allowed only with 'to': '%s'".formatted(name, target));
+        }
+        return value;
+    }
+
+    /** Returns true if the request is a dry run. */
+    boolean isPreview() {
+        return preview;
+    }
+
+    /**
+     * Returns the changes for the requested topic, or else for all partitions in which the group
+     * has a position. Never empty.
+     */
+    List<Move> moves(Group group) {
+        Map<String, Map<Integer, Long>> now = new TreeMap<>();
+        group.positions()
+                .forEach(
+                        it ->
+                                now.computeIfAbsent(it.topic(), _ -> new TreeMap<>())
+                                        .put(it.partition(), it.offset()));
+        List<Move> moves = new ArrayList<>();
+        if (onlyTopic == null) {
+            now.forEach(
+                    (name, offsets) -> {
+                        Topic topic = readable(name);
+                        if (topic != null) {
+                            offsets.forEach((index, from) -> moves.add(move(topic, index, from)));
+                        }
+                    });
+        } else {
+            Topic topic = readable(onlyTopic);
+            if (topic == null) {
+                throw new RefusedException(
+                        Reason.UNKNOWN_TOPIC, "there is no topic '" + onlyTopic + "'");
+            }
+            Map<Integer, Long> offsets = now.getOrDefault(onlyTopic, Map.of());
+            IntStream indexes =
+                    onlyPartition < 0
+                            ? IntStream.range(0, topic.partitionCount())
+                            : IntStream.of(onlyPartition);
+            indexes.forEach(index -> moves.add(move(topic, index, offsets.get(index))));
+        }
+        if (moves.isEmpty()) {
+            throw AdminCall.invalid(
+                    "group '" + group.name() + "' has no positions: name a 'topic'");
+        }
+        return moves;
+    }
+
+    private @Nullable Topic readable(String name) {
+        call.require(Operation.READ, ResourceType.TOPIC, name);
+        return topics.find(call.tenant(), name);
+    }
+
+    /** Clamps an offset outside the log to its start or end, as Kafka's own tool does. */
+    private Move move(Topic topic, int index, @Nullable Long from) {
+        Partition partition = partition(topic, index);
+        long wanted =
+                switch (target) {
+                    case EARLIEST -> 0;
+                    case LATEST -> Long.MAX_VALUE;
+                    case OFFSET -> offset;
+                    case TIME ->
+                            MessageBrowser.at(List.of(partition), timestampMillis)
+                                    .firstEntry()
+                                    .getValue();
+                };
+        long end = partition.highWatermark();
+        long to = Math.min(Math.max(wanted, partition.logStartOffset()), end);
+        return new Move(topic.name(), index, from, to, end - to);
+    }
+
+    private static Partition partition(Topic topic, int index) {
+        if (index >= topic.partitionCount()) {
+            throw AdminCall.invalid(
+                    "topic '%s' has no partition %d: its partitions are 0 to %d"
+                            .formatted(topic.name(), index, topic.partitionCount() - 1));
+        }
+        Partition partition = topic.partition(index);
+        if (partition == null) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "partition %s-%d is currently unavailable".formatted(topic.name(), index));
+        }
+        return partition;
+    }
+}

@@ -1,0 +1,286 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.operations;
+
+import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.ListOrder;
+import io.mortise.kernel.admin.Page;
+import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.admin.TopicFigures;
+import io.mortise.kernel.load.Load;
+import io.mortise.kernel.traffic.Rates;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroups.Assignment;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.protocol.ConsumerGroups.Member;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * {@code /groups}: consumer groups and their lag. Each protocol has its own namespace of groups.
+ * Without {@code ?protocol=}, a name refers to the group of the alphabetically first protocol that
+ * has a group of that name.
+ */
+final class GroupRoutes {
+    private final RunningProtocols protocols;
+    private final Topics topics;
+    private final Load load;
+
+    private GroupRoutes(RunningProtocols protocols, Topics topics, Load load) {
+        this.load = load;
+        this.protocols = protocols;
+        this.topics = topics;
+    }
+
+    /** Adds the routes. */
+    static void add(AdminRouter router, RunningProtocols protocols, Topics topics, Load load) {
+        var routes = new GroupRoutes(protocols, topics, load);
+        router.route("GET", "/groups", Right.CHECKED_BY_HANDLER, routes::list);
+        router.route(
+                "GET",
+                "/groups/{name}",
+                Right.to(Operation.DESCRIBE, ResourceType.GROUP),
+                routes::details);
+        router.route(
+                "GET",
+                "/groups/{name}/history",
+                Right.to(Operation.DESCRIBE, ResourceType.GROUP),
+                routes::history);
+        // The rights that Kafka requires to commit offsets and to delete a group.
+        router.route(
+                "POST",
+                "/groups/{name}/reset",
+                Right.to(Operation.READ, ResourceType.GROUP),
+                routes::reset);
+        router.route(
+                "DELETE",
+                "/groups/{name}",
+                Right.to(Operation.DELETE, ResourceType.GROUP),
+                routes::delete);
+    }
+
+    record Named(String protocol, ConsumerGroups owner, String name) {
+        @Nullable Group read(TenantId tenant) {
+            return RunningProtocols.findGroup(owner, tenant, name);
+        }
+    }
+
+    private record Found(String protocol, ConsumerGroups owner, Group group) {
+        ConsumerGroupChanges changes() {
+            if (owner instanceof ConsumerGroupChanges changes) {
+                return changes;
+            }
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "the plugin of group '"
+                            + group.name()
+                            + "' does not support changing groups: upgrade the plugin");
+        }
+    }
+
+    private Object list(AdminCall call) {
+        AdminCall.Query query = call.query("limit", "after", "search", "protocol", "sort");
+        Page<Named> page = Page.of(query);
+        TenantId tenant = call.tenant();
+        Function<Named, Rates> rates = it -> rates(call, it.read(tenant));
+        var order =
+                new ListOrder<Named>(
+                        query,
+                        rates,
+                        Map.of(
+                                "lag",
+                                it ->
+                                        visiblePositions(call, it.read(tenant))
+                                                .mapToDouble(
+                                                        position ->
+                                                                (double)
+                                                                        TopicFigures.lag(
+                                                                                position,
+                                                                                TopicFigures.end(
+                                                                                        topics,
+                                                                                        tenant,
+                                                                                        position)))
+                                                .sum(),
+                                "growth",
+                                rates.andThen(it -> it.messagesIn() - it.messagesOut())::apply));
+        Set<String> listed = new HashSet<>();
+        for (Map.Entry<String, ConsumerGroups> each : owners(call).entrySet()) {
+            ConsumerGroups owner = each.getValue();
+            for (String name : owner.groupNames(call.tenant()).toCompletableFuture().join()) {
+                if (page.matches(name)
+                        && call.allows(Operation.DESCRIBE, ResourceType.GROUP, name)) {
+                    // Another protocol's group of the same name sorts directly after the first.
+                    String key = listed.add(name) ? name : name + '\1' + each.getKey();
+                    var named = new Named(each.getKey(), owner, name);
+                    page.offer(order.key(named, key), named);
+                }
+            }
+        }
+        return page.answer(
+                "groups",
+                named -> {
+                    Group group = named.read(call.tenant());
+                    return group == null ? null : row(call, named.protocol(), group, false);
+                });
+    }
+
+    /** Returns the groups of all protocols, or of the one in the query, by protocol name. */
+    private Map<String, ConsumerGroups> owners(AdminCall call) {
+        String wanted = call.anyQuery().text("protocol");
+        Map<String, ConsumerGroups> owners = new TreeMap<>(protocols.with(ConsumerGroups.class));
+        owners.keySet().removeIf(it -> !wanted.isEmpty() && !it.equalsIgnoreCase(wanted));
+        return owners;
+    }
+
+    private Found existing(AdminCall call) {
+        String name = call.variable("name");
+        for (Map.Entry<String, ConsumerGroups> each : owners(call).entrySet()) {
+            Group group = new Named(each.getKey(), each.getValue(), name).read(call.tenant());
+            if (group != null) {
+                return new Found(each.getKey(), each.getValue(), group);
+            }
+        }
+        String protocol = call.anyQuery().text("protocol");
+        throw new RefusedException(
+                Reason.UNKNOWN_RESOURCE,
+                "there is no group '"
+                        + name
+                        + (protocol.isEmpty() ? "'" : "' of the protocol '" + protocol + "'"));
+    }
+
+    private Object details(AdminCall call) {
+        Found found = existing(call);
+        return row(call, found.protocol(), found.group(), true);
+    }
+
+    /**
+     * The history is a sum over the group's topics, so the caller must be allowed to see them all.
+     */
+    private Object history(AdminCall call) {
+        Group group = existing(call).group();
+        if (visiblePositions(call, group).count() < group.positions().size()) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "the history of a group needs the right to describe all its topics");
+        }
+        return Map.of("samples", load.groups().history(call.tenant(), group.name()));
+    }
+
+    private static Stream<Position> visiblePositions(AdminCall call, @Nullable Group group) {
+        return group == null
+                ? Stream.empty()
+                : group.positions().stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE,
+                                                ResourceType.TOPIC,
+                                                it.topic()));
+    }
+
+    private Rates rates(AdminCall call, @Nullable Group group) {
+        return group == null
+                ? Rates.ZERO
+                : visiblePositions(call, group)
+                        .map(Position::topic)
+                        .distinct()
+                        .map(it -> load.groupsByTopic().of(call.tenant(), group.name(), it))
+                        .reduce(Rates.ZERO, Rates::plus);
+    }
+
+    private Object reset(AdminCall call) {
+        GroupReset reset = GroupReset.of(call, topics);
+        Found found = existing(call);
+        List<GroupReset.Move> moves = reset.moves(found.group());
+        if (!reset.isPreview()) {
+            List<Position> positions =
+                    moves.stream()
+                            .map(it -> new Position(it.topic(), it.partition(), it.to()))
+                            .toList();
+            found.changes()
+                    .moveGroup(call.tenant(), found.group().name(), positions)
+                    .toCompletableFuture()
+                    .join();
+        }
+        return Map.of("positions", moves);
+    }
+
+    private @Nullable Object delete(AdminCall call) {
+        Found found = existing(call);
+        found.changes()
+                .deleteGroup(call.tenant(), found.group().name())
+                .toCompletableFuture()
+                .join();
+        return null;
+    }
+
+    private Object row(AdminCall call, String protocol, Group group, boolean whole) {
+        TenantId tenant = call.tenant();
+        long lag = 0;
+        List<Object> positions = new ArrayList<>();
+        for (Position position : visiblePositions(call, group).toList()) {
+            long end = TopicFigures.end(topics, tenant, position);
+            long behind = TopicFigures.lag(position, end);
+            lag += behind;
+            Map<String, Object> each = new LinkedHashMap<>();
+            each.put("topic", position.topic());
+            each.put("partition", position.partition());
+            each.put("offset", position.offset());
+            each.put("end", end);
+            each.put("lag", behind);
+            positions.add(each);
+        }
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", group.name());
+        row.put("protocol", protocol);
+        row.put("state", group.state());
+        row.put(
+                "members",
+                whole
+                        ? group.members().stream().map(it -> visible(call, it)).toList()
+                        : group.members().size());
+        row.put("lag", lag);
+        row.put("rates", rates(call, group));
+        if (whole) {
+            row.put("positions", positions);
+        }
+        return row;
+    }
+
+    /** Omits the assignments in topics that the caller may not describe. */
+    private static Member visible(AdminCall call, Member member) {
+        return new Member(
+                member.name(),
+                member.address(),
+                member.assignments().stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE, ResourceType.TOPIC, it.topic()))
+                        .sorted(
+                                Comparator.comparing(Assignment::topic)
+                                        .thenComparingInt(Assignment::partition))
+                        .toList());
+    }
+}

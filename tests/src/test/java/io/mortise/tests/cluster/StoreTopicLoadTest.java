@@ -5,6 +5,8 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.S3FaultProxy;
+import io.mortise.spi.testing.RateLimit;
+import io.mortise.spi.testing.TcpProxy;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
@@ -59,13 +61,31 @@ class StoreTopicLoadTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    private final List<LimitedLink> links = new ArrayList<>();
+    private final List<StoreLink> links = new ArrayList<>();
     private MinioBucket minio;
     private S3FaultProxy proxy;
     private ClusterProcesses cluster;
     private BrokerProcess writer;
     private AdminClient api;
     private int active;
+
+    /** The network between one node and the object store. */
+    private record StoreLink(TcpProxy proxy, RateLimit up, RateLimit down) {
+        static StoreLink to(int port) throws IOException {
+            var up = new RateLimit(Long.MAX_VALUE);
+            var down = new RateLimit(Long.MAX_VALUE);
+            return new StoreLink(new TcpProxy(it -> it.connect(port).forward(up, down)), up, down);
+        }
+
+        long bytes() {
+            return up.bytes() + down.bytes();
+        }
+
+        void limit(long bytesPerSecond) {
+            up.set(bytesPerSecond);
+            down.set(bytesPerSecond);
+        }
+    }
 
     private void start(int cycleSeconds) throws Exception {
         minio = new MinioBucket(folder);
@@ -79,8 +99,9 @@ class StoreTopicLoadTest {
                         "electionTimeoutMillis: 4000");
         writer = cluster.node(cluster.addBrokerNode());
         for (int id = 0, last = cluster.addBrokerNode(); id <= last; id++) {
-            links.add(new LimitedLink(URI.create(proxy.endpoint()).getPort()));
-            cluster.reconfigure(id, ":" + minio.port + "'", ":" + links.getLast().port() + "'");
+            links.add(StoreLink.to(URI.create(proxy.endpoint()).getPort()));
+            cluster.reconfigure(
+                    id, ":" + minio.port + "'", ":" + links.getLast().proxy.port() + "'");
         }
         MinioBucket.awaitReady(cluster.start());
         active = cluster.awaitActive();
@@ -104,8 +125,8 @@ class StoreTopicLoadTest {
     @AfterEach
     void stop() throws Exception {
         cluster.close();
-        for (LimitedLink link : links) {
-            link.close();
+        for (StoreLink link : links) {
+            link.proxy.close();
         }
         proxy.close();
         minio.close();
@@ -247,7 +268,9 @@ class StoreTopicLoadTest {
                                     it ->
                                             it.contains("pid=" + cluster.node(active).pid() + ",")
                                                     && !it.contains(
-                                                            ":" + links.get(active).port() + " "))
+                                                            ":"
+                                                                    + links.get(active).proxy.port()
+                                                                    + " "))
                             .flatMap(
                                     it ->
                                             Pattern.compile("bytes_(?:acked|received):(\\d+)")

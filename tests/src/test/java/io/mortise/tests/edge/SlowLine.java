@@ -2,19 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.edge;
 
-import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.RateLimit;
+import io.mortise.spi.testing.TcpProxy;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,137 +30,95 @@ final class SlowLine implements AutoCloseable {
     }
 
     private static final int PACKET_BYTES = 1_400;
-    private static final InetAddress HOST = InetAddress.getLoopbackAddress();
 
-    private final ServerSocket listener = new ServerSocket(FreePorts.next(), 50, HOST);
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final Direction up = new Direction();
-    private final Direction down = new Direction();
     private final List<Integer> serverPorts;
-    private final int bytesPerSecond;
-    private final Duration delay;
+    private final long delayNanos;
+    private final RateLimit up;
+    private final RateLimit down;
+    private final TcpProxy proxy;
     private volatile State state = State.UP;
-
-    /** Bytes on their way. An empty packet ends the connection. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Packet(byte[] bytes, long arrivalNanos) {}
-
-    private final class Direction {
-        private long freeNanos = System.nanoTime();
-        private long bytes;
-
-        /** Returns the time at which a packet has left. */
-        synchronized long reserve(int count) {
-            bytes += count;
-            freeNanos =
-                    Math.max(freeNanos, System.nanoTime())
-                            + TimeUnit.SECONDS.toNanos(count) / bytesPerSecond;
-            return freeNanos;
-        }
-
-        synchronized long bytes() {
-            return bytes;
-        }
-    }
-
-    private interface Work {
-        void run() throws IOException, InterruptedException;
-    }
 
     SlowLine(List<Integer> serverPorts, int bytesPerSecond, Duration roundTrip) throws IOException {
         this.serverPorts = serverPorts;
-        this.bytesPerSecond = bytesPerSecond;
-        this.delay = roundTrip.dividedBy(2);
-        spawn(
-                () -> {
-                    while (!listener.isClosed()) {
-                        serve(listener.accept());
-                    }
-                });
+        this.delayNanos = roundTrip.toNanos() / 2;
+        this.up = new RateLimit(bytesPerSecond);
+        this.down = new RateLimit(bytesPerSecond);
+        this.proxy = new TcpProxy(this::serve);
     }
 
     int port() {
-        return listener.getLocalPort();
+        return proxy.port();
     }
 
     long bytesUp() {
         return up.bytes();
     }
 
-    void set(State next) throws IOException {
+    void set(State next) {
         state = next;
         if (next == State.CUT) {
-            for (Socket socket : sockets) {
-                socket.close();
-            }
+            proxy.disconnect();
         }
     }
 
-    private void serve(Socket client) throws IOException {
+    private void serve(TcpProxy.Link link) throws IOException, InterruptedException {
         for (int i = 0; i < serverPorts.size() && state != State.CUT; i++) {
             try {
-                var server = new Socket(HOST, serverPorts.get(i));
-                forward(client, server, up);
-                forward(server, client, down);
-                return;
+                link.connect(serverPorts.get(i));
             } catch (IOException refused) {
-                // Try the next server.
+                continue;
             }
+            link.forward(new Direction(link, up), new Direction(link, down));
+            return;
         }
-        client.close();
     }
 
-    private void forward(Socket from, Socket to, Direction direction) {
-        sockets.add(from);
-        BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
-        spawn(() -> send(from, direction, packets));
-        spawn(() -> deliver(packets, to));
-    }
+    /** One direction of one connection, with the packets that are on their way. */
+    private final class Direction implements TcpProxy.Filter {
+        private final ExecutorService receiver =
+                Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
+        private final TcpProxy.Link link;
+        private final RateLimit rate;
+        private boolean silent;
 
-    private void send(Socket from, Direction direction, BlockingQueue<Packet> packets)
-            throws IOException, InterruptedException {
-        byte[] buffer = new byte[PACKET_BYTES];
-        boolean silent = false;
-        try {
-            for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
+        Direction(TcpProxy.Link link, RateLimit rate) {
+            this.link = link;
+            this.rate = rate;
+        }
+
+        @Override
+        public void write(byte[] bytes, int count, OutputStream to) throws InterruptedException {
+            for (int from = 0; from < count; from += PACKET_BYTES) {
                 silent |= state == State.STALLED;
                 if (!silent) {
-                    long left = direction.reserve(count);
-                    packets.add(new Packet(Arrays.copyOf(buffer, count), left + delay.toNanos()));
+                    byte[] packet =
+                            Arrays.copyOfRange(bytes, from, Math.min(count, from + PACKET_BYTES));
+                    long leftNanos = rate.reserve(packet.length);
+                    receiver.execute(() -> deliver(packet, leftNanos + delayNanos, to));
                     // Reading a little ahead keeps a late wake-up from idling the line.
-                    TimeUnit.NANOSECONDS.sleep(left - delay.toNanos() - System.nanoTime());
+                    TimeUnit.NANOSECONDS.sleep(leftNanos - delayNanos - System.nanoTime());
                 }
             }
-        } finally {
-            packets.add(new Packet(new byte[0], 0));
         }
-    }
 
-    private static void deliver(BlockingQueue<Packet> packets, Socket to)
-            throws IOException, InterruptedException {
-        try (to) {
-            to.setTcpNoDelay(true);
-            for (Packet packet; (packet = packets.take()).bytes().length > 0; ) {
-                TimeUnit.NANOSECONDS.sleep(packet.arrivalNanos() - System.nanoTime());
-                to.getOutputStream().write(packet.bytes());
+        private void deliver(byte[] packet, long arrivalNanos, OutputStream to) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(arrivalNanos - System.nanoTime());
+                to.write(packet);
+            } catch (IOException | InterruptedException _) {
+                link.close();
             }
         }
-    }
 
-    private static void spawn(Work work) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (IOException | InterruptedException closed) {
-                        // The other side learns it from its own socket.
-                    }
-                });
+        @Override
+        public void end() throws InterruptedException {
+            receiver.shutdown();
+            receiver.awaitTermination(1, TimeUnit.MINUTES);
+        }
     }
 
     @Override
     public void close() throws IOException {
-        listener.close();
-        set(State.CUT);
+        proxy.close();
     }
 }

@@ -4,18 +4,15 @@ package io.mortise.tests.endurance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.testing.TcpProxy;
+
 import org.jspecify.annotations.Nullable;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** A TCP proxy on loopback that makes a server seem broken. One thread calls its methods. */
@@ -37,86 +34,46 @@ final class FaultProxy implements AutoCloseable {
     private static final int STEP_BYTES = 10;
 
     private final int serverPort;
-    private final int port;
     private final Random random;
-    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
-    private ServerSocket listener;
-    private Thread acceptor;
+    private final TcpProxy proxy;
     private volatile @Nullable Fault fault;
 
     FaultProxy(int serverPort, long seed) throws IOException {
         this.serverPort = serverPort;
         random = new Random(seed);
-        listen(0);
-        port = listener.getLocalPort();
+        proxy = new TcpProxy(this::serve);
     }
 
     int port() {
-        return port;
+        return proxy.port();
     }
 
     /** Has the fault until the result is closed. */
-    AutoCloseable begin(Fault begun) throws IOException, InterruptedException {
+    AutoCloseable begin(Fault begun) throws IOException {
         if (begun == Fault.DOWN) {
-            return refuse();
+            proxy.close();
+            return proxy::reopen;
         }
         fault = begun;
         if (begun == Fault.GARBAGE) {
-            clients.forEach(client -> spawn(client, () -> babble(client)));
+            proxy.links().forEach(link -> link.start(this::babble));
         }
         return () -> fault = null;
     }
 
-    /** A socket that is bound and does not listen keeps the port from being given to another. */
-    private AutoCloseable refuse() throws IOException, InterruptedException {
-        close();
-        var keeper = new Socket();
-        keeper.setReuseAddress(true);
-        keeper.bind(new InetSocketAddress(HOST, port));
-        return () -> {
-            try (keeper) {
-                listen(port);
-            }
-        };
-    }
-
-    private void listen(int at) throws IOException {
-        var opened = new ServerSocket();
-        opened.setReuseAddress(true);
-        opened.bind(new InetSocketAddress(HOST, at));
-        listener = opened;
-        acceptor =
-                spawn(
-                        opened,
-                        () -> {
-                            while (!opened.isClosed()) {
-                                Socket client = opened.accept();
-                                clients.add(client);
-                                spawn(client, () -> serve(client));
-                            }
-                        });
-    }
-
-    private void serve(Socket client) throws IOException, InterruptedException {
-        try {
-            awaitNoStall();
-            if (fault == Fault.GARBAGE) {
-                babble(client);
-                return;
-            }
-            try (var server = new Socket(HOST, serverPort)) {
-                spawn(server, () -> pump(client, server));
-                pump(server, client);
-            }
-        } finally {
-            clients.remove(client);
+    private void serve(TcpProxy.Link link) throws IOException, InterruptedException {
+        awaitNoStall();
+        if (fault == Fault.GARBAGE) {
+            babble(link);
+        } else {
+            link.connect(serverPort).forward(new FaultFilter(), new FaultFilter());
         }
     }
 
-    private void pump(Socket from, Socket to) throws IOException, InterruptedException {
-        to.setTcpNoDelay(true);
-        byte[] bytes = new byte[32 << 10];
-        for (int count; (count = from.getInputStream().read(bytes)) > 0; ) {
+    private final class FaultFilter implements TcpProxy.Filter {
+        @Override
+        public void write(byte[] bytes, int count, OutputStream to)
+                throws IOException, InterruptedException {
             advertiseProxy(bytes, count);
             for (int sent = 0; sent < count && fault != Fault.GARBAGE; ) {
                 awaitNoStall();
@@ -125,11 +82,15 @@ final class FaultProxy implements AutoCloseable {
                     TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
                     step = Math.min(step, STEP_BYTES);
                 }
-                to.getOutputStream().write(bytes, sent, step);
+                to.write(bytes, sent, step);
                 sent += step;
             }
         }
-        awaitNoStall(); // the end of a connection does not pass either
+
+        @Override
+        public void end() throws InterruptedException {
+            awaitNoStall();
+        }
     }
 
     private void awaitNoStall() throws InterruptedException {
@@ -148,44 +109,24 @@ final class FaultProxy implements AutoCloseable {
         for (int at = 0; at + address.length <= count; at++) {
             if (bytes[at] == address[0]
                     && Arrays.equals(bytes, at, at + address.length, address, 0, address.length)) {
-                ByteBuffer.wrap(bytes).putInt(at + HOST.length(), port);
+                ByteBuffer.wrap(bytes).putInt(at + HOST.length(), port());
             }
         }
     }
 
-    private void babble(Socket client) throws IOException, InterruptedException {
+    private void babble(TcpProxy.Link link) throws IOException, InterruptedException {
         byte[] bytes = "Service is being moved, come back later\r\n".repeat(100).getBytes(UTF_8);
         if (random.nextInt(4) > 0) {
             random.nextBytes(bytes);
         }
         for (int step = 0; step < 10; step++) {
-            client.getOutputStream().write(bytes);
+            link.toClient().write(bytes);
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }
     }
 
-    private interface Work {
-        void run() throws IOException, InterruptedException;
-    }
-
-    /** Closes the socket when the work ends. */
-    private static Thread spawn(Closeable socket, Work work) {
-        return Thread.startVirtualThread(
-                () -> {
-                    try (socket) {
-                        work.run();
-                    } catch (IOException | InterruptedException ended) {
-                        // one side has closed, and the other one learns it from this socket
-                    }
-                });
-    }
-
     @Override
-    public void close() throws IOException, InterruptedException {
-        listener.close();
-        acceptor.join();
-        for (Socket client : clients) {
-            client.close();
-        }
+    public void close() throws IOException {
+        proxy.close();
     }
 }

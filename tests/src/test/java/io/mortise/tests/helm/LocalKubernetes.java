@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.TcpProxy;
 import io.mortise.tests.process.ChildProcess;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.net.ServerSocketFactory;
 
 /**
  * A Kubernetes cluster on loopback in which brokers run: the real etcd, API server, scheduler and
@@ -36,7 +40,7 @@ final class LocalKubernetes implements AutoCloseable {
     private final ApiServer api;
     private final StandInKubelet kubelet;
     private final List<ChildProcess> components = new ArrayList<>();
-    private final List<ServiceProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private @Nullable RepeatedTask reconciler;
 
     LocalKubernetes(Path directory) throws Exception {
@@ -91,10 +95,18 @@ final class LocalKubernetes implements AutoCloseable {
     void expose(String resource) throws IOException, InterruptedException {
         JsonNode service = api.get(resource);
         for (JsonNode port : service.at("/spec/ports")) {
+            var turn = new AtomicInteger();
+            TcpProxy.Handler inTurn =
+                    link -> {
+                        List<InetSocketAddress> ready = endpoints(resource, port.get("targetPort"));
+                        if (!ready.isEmpty()) {
+                            link.connect(ready.get(turn.getAndIncrement() % ready.size()), 0)
+                                    .forward(TcpProxy.Filter.UNCHANGED, TcpProxy.Filter.UNCHANGED);
+                        }
+                    };
             proxies.add(
-                    new ServiceProxy(
-                            port.get("port").asInt(),
-                            () -> endpoints(resource, port.get("targetPort"))));
+                    new TcpProxy(
+                            ServerSocketFactory.getDefault(), port.get("port").asInt(), inTurn));
         }
     }
 
@@ -152,7 +164,7 @@ final class LocalKubernetes implements AutoCloseable {
                 kubelet;
                 var _ = reconciler) {
             components.forEach(ChildProcess::close);
-            for (ServiceProxy proxy : proxies) {
+            for (TcpProxy proxy : proxies) {
                 proxy.close();
             }
         }

@@ -312,7 +312,7 @@ class OpenSearchRecordsTest {
             awaitDocuments(20);
             server.gate().close();
             publish(broker, 20, 40);
-            server.gate().open();
+            server.gate().reopen();
             awaitDocuments(40);
             publish(broker, 40, 60);
         }

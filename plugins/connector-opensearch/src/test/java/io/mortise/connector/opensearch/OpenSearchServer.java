@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.TcpProxy;
 
 import java.io.File;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real OpenSearch on loopback, behind a {@link Gate}. */
+/** A real OpenSearch on loopback, behind a proxy that tests can close. */
 final class OpenSearchServer implements AutoCloseable {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
@@ -33,7 +34,7 @@ final class OpenSearchServer implements AutoCloseable {
     private final int port = FreePorts.next();
     private final HttpClient http = HttpClient.newHttpClient();
     private final ServerProcess process;
-    private final Gate gate;
+    private final TcpProxy gate;
 
     OpenSearchServer() throws IOException, InterruptedException {
         process =
@@ -51,7 +52,7 @@ final class OpenSearchServer implements AutoCloseable {
                                 folder.toString(),
                                 Integer.toString(port),
                                 Integer.toString(FreePorts.next())));
-        gate = new Gate(port);
+        gate = new TcpProxy(TcpProxy.to(port));
         ConnectorBroker.await(
                 () -> ask("GET", "_cluster/health?wait_for_status=yellow", "").has("status"),
                 () -> "OpenSearch is not ready");
@@ -77,7 +78,7 @@ final class OpenSearchServer implements AutoCloseable {
         return "http://127.0.0.1:" + gate.port();
     }
 
-    Gate gate() {
+    TcpProxy gate() {
         return gate;
     }
 

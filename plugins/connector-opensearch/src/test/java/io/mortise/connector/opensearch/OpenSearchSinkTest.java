@@ -57,7 +57,7 @@ class OpenSearchSinkTest extends SinkConnectorTck {
 
     @Override
     protected void back() throws Exception {
-        server.gate().open();
+        server.gate().reopen();
     }
 
     @Override

@@ -8,12 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
-import io.mortise.connector.testing.Relay;
 import io.mortise.connector.testing.TlsCheck;
 import io.mortise.lake.Clients;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.testing.RateLimit;
+import io.mortise.spi.testing.TcpProxy;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -265,7 +266,9 @@ class S3PipelineTest {
     @Test
     void anUploadMayTakeLongerThanTheRequestTimeout() throws Exception {
         String value = '"' + "x".repeat(400_000) + '"';
-        try (var relay = Relay.slow(port(), 200_000)) {
+        var upload = new RateLimit(200_000);
+        try (var relay =
+                new TcpProxy(it -> it.connect(port()).forward(upload, TcpProxy.Filter.UNCHANGED))) {
             Map<String, String> all = through("http://127.0.0.1:" + relay.port());
             all.putAll(Map.of("timeout.ms", "1000", "object.max.records", "1"));
             try (var harness = new SinkHarness(new S3Sink(), "slow", all, "slow");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.TcpProxy;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -34,14 +35,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Plays a leader against a real Ratis follower. Each request has its own stream, as after a
@@ -193,7 +197,20 @@ final class FollowerRepliesTest {
     /** Netty's graceful close would wait for TCP to give up, which takes a quarter of an hour. */
     @Test
     void aFollowerClosesAlthoughItsRepliesCannotBeSent() throws Exception {
-        try (var link = new OneWayLink(follower.member.port())) {
+        var stalled = new AtomicBoolean();
+        TcpProxy.Filter replies =
+                (bytes, count, to) -> {
+                    if (stalled.get()) {
+                        new CountDownLatch(1).await();
+                    }
+                    to.write(bytes, 0, count);
+                };
+        var server = new InetSocketAddress("127.0.0.1", follower.member.port());
+        try (var link =
+                new TcpProxy(
+                        it ->
+                                it.connect(server, 4_096)
+                                        .forward(TcpProxy.Filter.UNCHANGED, replies))) {
             channel.shutdownNow();
             channel =
                     NettyChannelBuilder.forAddress("127.0.0.1", link.port())
@@ -201,7 +218,7 @@ final class FollowerRepliesTest {
                             .flowControlWindow(64 << 20)
                             .build();
             assertThat(append(1, 1, 1).join().getResult()).isEqualTo(AppendResult.SUCCESS);
-            link.dropReplies();
+            stalled.set(true);
 
             // Each rejection repeats the sender's name, so these fill the socket's buffer.
             var stream =

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.TrustedCertificates;
+import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.TcpProxy;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import java.io.IOException;
@@ -23,7 +25,7 @@ import javax.net.ssl.SSLContext;
 /** Puts TLS in front of a server, with a self-signed certificate for {@code localhost}. */
 public final class TlsCheck implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mortise-tls");
-    private final Relay relay;
+    private final TcpProxy relay;
 
     public TlsCheck(int target) throws Exception {
         this(target, "localhost");
@@ -41,7 +43,9 @@ public final class TlsCheck implements AutoCloseable {
         keys.init(KeyStore.getInstance(folder.resolve("store").toFile(), password), password);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
-        relay = new Relay(context.getServerSocketFactory().createServerSocket(), target, 0);
+        relay =
+                new TcpProxy(
+                        context.getServerSocketFactory(), FreePorts.next(), TcpProxy.to(target));
     }
 
     private void openssl(String arguments) throws IOException, InterruptedException {

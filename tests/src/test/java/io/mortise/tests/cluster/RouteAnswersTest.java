@@ -35,6 +35,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Compares the status of every route, for each role of a node and each kind of caller, with a
@@ -81,6 +82,12 @@ class RouteAnswersTest {
                             new Node(broker, cluster.data(7), USERS),
                             member(group, group.awaitActive(), List.of()),
                             member(group, group.passive(), List.of()));
+            for (Node node : nodes) {
+                // A follower applies the last user only after its next heartbeat.
+                while (answers(http, node, "GET /health").endsWith("401")) {
+                    TimeUnit.MILLISECONDS.sleep(200);
+                }
+            }
             var table = new StringBuilder(HEADER);
             for (String route :
                     new TreeSet<>(((AdminRouter) cluster.active().administration()).operations())) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
@@ -264,7 +265,7 @@ class AssembledBrokerTest {
                 cluster.restart(id);
             }
 
-            cluster.await(
+            Await.until(
                     "the refusal",
                     () -> cluster.logs().contains("uses journal groups, but " + absent("journal")));
 

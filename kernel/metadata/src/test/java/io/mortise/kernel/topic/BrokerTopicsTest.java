@@ -476,7 +476,9 @@ final class BrokerTopicsTest {
     @Test
     void tellsTheHostOfANewEpoch() throws Exception {
         Topic topic = await(topics.create(spec("t", 2, Map.of())));
-        var epoch = new PartitionPut(topic.id().uuid(), 1, 0, 0, 1, 1);
+        var old = metadata.image().topic(topic.id()).partitions().get(1);
+        var epoch =
+                new PartitionPut(topic.id().uuid(), 1, old.leader(), old.server(), old.shard(), 1);
         await(metadata.change(_ -> new Change<>(List.of(epoch), epoch)));
         assertThat(host.told).endsWith("assigned t-1 epoch 1");
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.load;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.metrics.MeteredScope;
 import io.mortise.kernel.metrics.ReaderProgress;
@@ -196,7 +198,7 @@ public final class GroupMetrics implements AutoCloseable {
                 .forEach(it -> furthest.put(it.name(), it));
         for (Name name : List.copyOf(series.keySet())) {
             if (!furthest.containsKey(name)) {
-                series.remove(name).close();
+                requireNonNull(series.remove(name)).close();
             }
         }
         named = furthest;

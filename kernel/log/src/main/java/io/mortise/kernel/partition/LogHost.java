@@ -22,6 +22,8 @@ import io.mortise.kernel.partition.engine.LogLocation;
 import io.mortise.kernel.partition.engine.Placements;
 import io.mortise.kernel.partition.engine.StorageContexts;
 import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.move.MoveProgress;
+import io.mortise.kernel.partition.move.MoveTurns;
 import io.mortise.kernel.partition.ring.RingMemory;
 import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
@@ -42,6 +44,7 @@ import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.KeyValueSpaces;
+import io.mortise.spi.storage.SelfTrimming.TrimListener;
 import io.mortise.spi.storage.StorageContext;
 import io.mortise.spi.storage.StorageEngineProvider;
 
@@ -86,6 +89,7 @@ public final class LogHost implements AutoCloseable {
     private final EngineFinder finder = new HostEngineFinder();
     private final HostedEngines engines;
     private final Placements placements;
+    private final MoveTurns turns;
 
     private final LogDeletions doomed;
     private final EngineChecks checks;
@@ -186,7 +190,8 @@ public final class LogHost implements AutoCloseable {
                         replicas == null ? null : replicas.replication());
         this.replicas = replicas;
         this.leadership = leadership;
-        this.engines = new HostedEngines(context, metrics, threads, this::trimmed);
+        this.engines = new HostedEngines(context, metrics, threads, this::trimsOf);
+        this.turns = new MoveTurns(scheduler);
         this.placements = new Placements(context, engines);
         this.doomed = new LogDeletions(context, engines, placements);
         this.checks = new EngineChecks(context, engines);
@@ -231,11 +236,13 @@ public final class LogHost implements AutoCloseable {
         };
     }
 
-    private void trimmed(LogId id, long startOffset) {
-        PartitionLog log = logs.get(id.inGeneration(0));
-        if (log != null) {
-            log.trimmed(id.generation(), startOffset);
-        }
+    private TrimListener trimsOf(String engine) {
+        return (id, startOffset) -> {
+            PartitionLog log = logs.get(id.inGeneration(0));
+            if (log != null) {
+                log.trimmed(engine, id.generation(), startOffset);
+            }
+        };
     }
 
     private void openEnginesIfMounted(LogDirectory directory) {
@@ -446,6 +453,29 @@ public final class LogHost implements AutoCloseable {
         return logsOf(engine).stream().map(PartitionLog::logId).toList();
     }
 
+    /** Returns how far some partitions are from having all their records in an engine. */
+    public MoveProgress moveProgress(List<LogId> partitions, String engine) {
+        MoveProgress sum = MoveProgress.COMPLETE;
+        for (LogId id : partitions) {
+            PartitionLog log = logs.get(id);
+            sum =
+                    sum.plus(
+                            log == null
+                                    ? MoveProgress.unknown(
+                                            1, "partition " + id.partition() + " is not open")
+                                    : log.move().progress(engine));
+        }
+        return sum;
+    }
+
+    /** Returns true if a partition needs an engine, or if its generations are not known yet. */
+    public boolean mayNeed(LogId id, String engine) {
+        PartitionLog log = logs.get(id);
+        return log == null
+                || !log.control().generations().known()
+                || log.control().generations().needs(engine);
+    }
+
     private List<PartitionLog> logsOf(String engine) {
         return logs.values().stream()
                 .filter(log -> log.control().generations().needs(engine))
@@ -532,6 +562,7 @@ public final class LogHost implements AutoCloseable {
                         leaderEpoch,
                         context,
                         finder,
+                        turns,
                         leadership,
                         replicas);
         PartitionLog present = logs.putIfAbsent(id, log);

@@ -14,6 +14,8 @@ import io.mortise.kernel.partition.core.Sequencer;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.lifecycle.LogControl;
+import io.mortise.kernel.partition.move.MoveTurns;
+import io.mortise.kernel.partition.move.RecordMove;
 import io.mortise.kernel.partition.read.LogReads;
 import io.mortise.kernel.partition.retention.ExpiredAppends;
 import io.mortise.kernel.partition.retention.ExtentThinning;
@@ -47,7 +49,7 @@ import java.util.function.Consumer;
 /**
  * A partition as the rest of the broker sees it. It connects the parts that implement it: {@link
  * LogStateMachine} owns the state in memory, {@link LogControl} opens and closes the log, and the
- * others read, trim and compact it.
+ * others read, trim, compact and move it.
  */
 final class PartitionLog
         implements TransactionalPartition, ReclaimablePartition, StubPartition, UnwatchedReads {
@@ -59,6 +61,7 @@ final class PartitionLog
     private final LogTrimming trimming;
     private final LogReads reads;
     private final LogCompaction compaction;
+    private final RecordMove move;
     private final RetentionHolds holds;
     private final TieredLog tier;
     private final AppendCounter appended = new AppendCounter();
@@ -72,6 +75,7 @@ final class PartitionLog
             int leaderEpoch,
             PartitionContext context,
             EngineFinder engines,
+            MoveTurns turns,
             LeadershipListener leadership,
             @Nullable Replicas replicas) {
         var events = new Events();
@@ -84,6 +88,7 @@ final class PartitionLog
         this.holds = trimming.holds();
         this.reads = new LogReads(state, context);
         this.compaction = new LogCompaction(state, control, trimming, context);
+        this.move = new RecordMove(state, control, trimming.rewrites(), turns, context);
         this.tier = new TieredLog(state, control, trimming, compaction, context);
         this.replica =
                 replicas == null ? null : new Replica(state, control, trimming, context, replicas);
@@ -219,6 +224,10 @@ final class PartitionLog
 
     LogCompaction compaction() {
         return compaction;
+    }
+
+    RecordMove move() {
+        return move;
     }
 
     TieredLog tier() {
@@ -480,21 +489,30 @@ final class PartitionLog
         }
         long start = Math.max(extent.baseOffset(), localStartOffset());
         Replication replication = context.replication();
-        if (replication == null) {
-            ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
-        } else {
+        if (replication != null) {
             replication.proposeThinning(
                     logId(), new Replication.Range(start, extent.endOffset()), needed);
+            return true;
+        }
+        if (!trimming.rewrites().tryBegin()) {
+            return false;
+        }
+        try {
+            ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
+        } finally {
+            trimming.rewrites().end();
         }
         return true;
     }
 
     /** Called when an engine has deleted a generation's records below an offset to free space. */
-    void trimmed(int generation, long offset) {
-        if (state.storage() instanceof GenerationChain chain
-                && chain.links().getFirst().generation().number() != generation) {
-            // An older generation still determines the partition's start offset.
-            return;
+    void trimmed(String engine, int generation, long offset) {
+        if (state.storage() instanceof GenerationChain chain) {
+            var first = chain.links().getFirst().generation();
+            if (first.number() != generation || !first.engine().equals(engine)) {
+                // Another log determines the partition's start offset.
+                return;
+            }
         }
         context.metrics().trimmedOffsets.add(Math.max(0, offset - logStartOffset()));
         state.startAdvanced(offset);
@@ -551,6 +569,16 @@ final class PartitionLog
         @Override
         public void opened(LogStorage storage) throws IOException {
             compaction.opened(storage);
+        }
+
+        @Override
+        public void configured(GenerationChain open) {
+            move.resume(open);
+        }
+
+        @Override
+        public void restructuring() {
+            move.interrupt();
         }
 
         @Override

@@ -7,9 +7,9 @@
  *
  * <p>Imports {@code compaction}, {@code directory}, {@code partition.callback}, {@code
  * partition.compaction}, {@code partition.core}, {@code partition.engine}, {@code partition.file},
- * {@code partition.lifecycle}, {@code partition.producer}, {@code partition.read}, {@code
- * partition.retention}, {@code partition.ring}, {@code partition.settings}, {@code record}, {@code
- * runtime}, {@code tier}, {@code traffic}.
+ * {@code partition.lifecycle}, {@code partition.move}, {@code partition.producer}, {@code
+ * partition.read}, {@code partition.retention}, {@code partition.ring}, {@code partition.settings},
+ * {@code record}, {@code runtime}, {@code tier}, {@code traffic}.
  *
  * <ul>
  *   <li>Offsets are assigned once, in order and without gaps, and a refused append consumes none

@@ -39,6 +39,7 @@ final class FakeTopic implements GenerationalTopic {
     private final Map<String, String> configs = new ConcurrentHashMap<>();
     volatile Durability durability = Durability.DISK;
     volatile boolean internal;
+    private volatile boolean movesRecords;
 
     /** What it has of partitions. */
     volatile @Nullable Partition led;
@@ -58,8 +59,20 @@ final class FakeTopic implements GenerationalTopic {
 
     /** Begins a generation on that engine. */
     FakeTopic movesTo(String engine) {
+        movesRecords = false;
         engines.add(engine);
         return this;
+    }
+
+    /** Has the existing records moved to the current engine. */
+    FakeTopic withRecords() {
+        movesRecords = true;
+        return this;
+    }
+
+    @Override
+    public boolean movesRecords() {
+        return movesRecords;
     }
 
     @Override

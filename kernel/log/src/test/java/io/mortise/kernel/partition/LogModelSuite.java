@@ -195,8 +195,11 @@ public abstract class LogModelSuite {
             FakeTopic topic = topics.get(index);
             if (!topic.engineOf(topic.generation()).equals(next.provider().name())) {
                 topic.movesTo(next.provider().name());
-                world.host.reconfigure(world.id(index));
             }
+            if (random.nextBoolean()) {
+                topic.withRecords();
+            }
+            world.host.reconfigure(world.id(index));
         }
 
         private void changeLevel(int index) {
@@ -341,6 +344,11 @@ public abstract class LogModelSuite {
             models.forEach(LogModel::nobodyWaits);
             for (int i = 0; i < PARTITIONS; i++) {
                 assertThat(leads(i)).isTrue();
+                FakeTopic topic = topics.get(i);
+                if (topic.movesRecords()) {
+                    assertThat(logs.get(i).generations())
+                            .allMatch(it -> it.engine().equals(topic.engineOf(topic.generation())));
+                }
             }
             checkAll();
             assertThat(world.metrics.count("mortise_partition_lost_offsets_total")).isZero();

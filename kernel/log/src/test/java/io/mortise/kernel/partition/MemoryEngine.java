@@ -6,6 +6,7 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.storage.DiskSpace;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogFailedException;
@@ -65,6 +66,12 @@ final class MemoryEngine implements StorageEngineProvider, EngineUnderTest {
 
     /** Moving a start fails once it is done. */
     volatile boolean startFailsLate;
+
+    /** What the engine reports as free above its reserve. */
+    volatile long freeBytes = Long.MAX_VALUE;
+
+    /** Appends store one wrong bit in each batch. */
+    volatile boolean garbles;
 
     /** Batches that one extent holds. */
     volatile int extentBatches = 4;
@@ -174,8 +181,13 @@ final class MemoryEngine implements StorageEngineProvider, EngineUnderTest {
         return engine;
     }
 
-    private final class Engine implements StorageEngine {
+    private final class Engine implements StorageEngine, DiskSpace {
         private final Map<LogId, Log> open = new ConcurrentHashMap<>();
+
+        @Override
+        public long bytesAboveReserve() {
+            return freeBytes;
+        }
 
         @Override
         public Set<Durability> durabilities() {
@@ -295,6 +307,9 @@ final class MemoryEngine implements StorageEngineProvider, EngineUnderTest {
                 source.get(at, batch);
                 if (BatchHeader.baseOffset(source, at) != end) {
                     throw new IllegalStateException(id + ": wrong stamp");
+                }
+                if (garbles) {
+                    batch[batch.length - 1] ^= 1;
                 }
                 batches.put(end, batch);
                 end = BatchHeader.lastOffset(source, at) + 1;

@@ -40,7 +40,7 @@ final class TransactionTest {
         return world.append(log, transactional(Batches.by(producer, epoch, sequence, values)));
     }
 
-    private static ByteBuf transactional(ByteBuf batch) {
+    static ByteBuf transactional(ByteBuf batch) {
         batch.setShort(BatchHeader.ATTRIBUTES, BatchHeader.TRANSACTIONAL);
         batch.setInt(BatchHeader.CRC, Batches.crc(batch.nioBuffer()));
         return batch;

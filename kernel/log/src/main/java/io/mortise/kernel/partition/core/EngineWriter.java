@@ -82,6 +82,7 @@ public final class EngineWriter implements Runnable {
     private final AtomicReference<@Nullable LogStateMachine> dirty = new AtomicReference<>();
 
     private final ConcurrentLinkedQueue<Detachment> detachments = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<ExtraRound> extraRounds = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
 
     /** True while the writer will start a round by itself within {@link #LINGER_NANOS}. */
@@ -284,6 +285,52 @@ public final class EngineWriter implements Runnable {
         return detachment.done();
     }
 
+    /** A round that its caller provides: appends to logs of its own, a flush and a force. */
+    public interface Round {
+        void write() throws IOException;
+    }
+
+    /**
+     * Runs a round on the writer's thread, which alone may append. Such rounds alternate with those
+     * of the partitions, and a failure affects only the returned future.
+     */
+    public CompletableFuture<Void> submit(Round round) {
+        var extra = new ExtraRound(round, new CompletableFuture<>());
+        extraRounds.add(extra);
+        if (stopped) {
+            refuseExtraRounds();
+        } else {
+            wake();
+        }
+        return extra.done();
+    }
+
+    private void runExtraRound() {
+        ExtraRound next = extraRounds.poll();
+        if (next == null) {
+            return;
+        }
+        roundStartNanos = clock.nanoTime();
+        inRound = true;
+        try {
+            next.round().write();
+            next.done().complete(null);
+        } catch (IOException | RuntimeException | Error e) {
+            directories.suspect(directory);
+            next.done().completeExceptionally(e);
+        } finally {
+            inRound = false;
+        }
+    }
+
+    private void refuseExtraRounds() {
+        for (ExtraRound next; (next = extraRounds.poll()) != null; ) {
+            next.done()
+                    .completeExceptionally(
+                            new IOException("storage engine " + engineName + " has stopped"));
+        }
+    }
+
     /** Makes {@link #run} return after the current round. */
     public void stop() {
         stopped = true;
@@ -315,6 +362,7 @@ public final class EngineWriter implements Runnable {
             }
         }
         finishDetachments();
+        refuseExtraRounds();
     }
 
     /** Lets committed batches accumulate until a round is worth its force or memory needs one. */
@@ -326,6 +374,7 @@ public final class EngineWriter implements Runnable {
                 && unwrittenBytes.get() < enough
                 && !memory.isExhausted()
                 && detachments.isEmpty()
+                && extraRounds.isEmpty()
                 && !stopped
                 && deadline - clock.nanoTime() > 0) {
             LockSupport.parkNanos(this, pollNanos);
@@ -347,7 +396,7 @@ public final class EngineWriter implements Runnable {
 
     private void sleep() {
         asleep = Thread.currentThread();
-        if (dirty.get() == null && detachments.isEmpty() && !stopped) {
+        if (!hasWork() && !stopped) {
             LockSupport.park(this);
         }
         asleep = null;
@@ -355,13 +404,13 @@ public final class EngineWriter implements Runnable {
 
     /** Returns true if {@link #runOnce} has work to do. */
     public boolean hasWork() {
-        return dirty.get() != null || !detachments.isEmpty();
+        return dirty.get() != null || !detachments.isEmpty() || !extraRounds.isEmpty();
     }
 
     /**
      * Runs one round. Must be called by one thread at a time, and may block on the disk.
      *
-     * @return true if any partition was queued for writing
+     * @return true if a partition or a {@linkplain #submit submitted round} was waiting
      */
     public boolean runOnce() {
         records = 0;
@@ -371,7 +420,11 @@ public final class EngineWriter implements Runnable {
             memory.capacityChanged();
         }
         finishDetachments();
-        return worked;
+        boolean extra = !extraRounds.isEmpty();
+        if (extra) {
+            runExtraRound();
+        }
+        return worked || extra;
     }
 
     private void writeGathered() {
@@ -560,4 +613,6 @@ public final class EngineWriter implements Runnable {
     }
 
     private record Detachment(LogStateMachine log, boolean forces, CompletableFuture<Void> done) {}
+
+    private record ExtraRound(Round round, CompletableFuture<Void> done) {}
 }

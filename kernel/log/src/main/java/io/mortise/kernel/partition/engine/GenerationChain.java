@@ -20,18 +20,24 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Presents the generations of a partition as a single log. Each generation ends where the next
  * begins, or earlier if its engine lost data that was not guaranteed to be durable. Only the last
  * generation receives appends.
  *
- * <p>Follows the threading rules of {@link LogStorage}. Generations are added and removed under the
- * lock of {@code LogControl}.
+ * <p>Follows the threading rules of {@link LogStorage}. Generations are added, replaced and removed
+ * under the lock of {@code LogControl}, and their logs are closed afterwards. A reader that finds
+ * the chain changed after its call repeats it, because a closed log may answer as an empty one.
  */
 public final class GenerationChain implements LogStorage, ImmediateReads {
     /** A generation with its engine and its open log. */
-    public record Link(Generation generation, HostedEngine engine, LogStorage log) {}
+    public record Link(Generation generation, HostedEngine engine, LogStorage log) {
+        public long sizeBytes() {
+            return log.extents().stream().mapToLong(LogExtent::sizeBytes).sum();
+        }
+    }
 
     private final LogId id;
 
@@ -80,6 +86,14 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
         return later;
     }
 
+    /** Replaces an older generation with one that has the same records. */
+    void exchange(Link original, Link copy) {
+        links =
+                Arrays.stream(links)
+                        .map(it -> it.equals(original) ? copy : it)
+                        .toArray(Link[]::new);
+    }
+
     void remove(List<Link> gone) {
         links = Arrays.stream(links).filter(it -> !gone.contains(it)).toArray(Link[]::new);
     }
@@ -95,7 +109,11 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
         while (true) {
             Link[] now = links;
             try {
-                return read(now, offset, limit, maxBytes);
+                LogSlice slice = read(now, offset, limit, maxBytes);
+                if (Arrays.equals(now, links)) {
+                    return slice;
+                }
+                slice.close();
             } catch (IOException | RuntimeException e) {
                 if (Arrays.equals(now, links)) {
                     throw e;
@@ -132,6 +150,24 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
     @Override
     public @Nullable LogSlice readIfReady(long offset, long limit, int maxBytes) {
         Link[] now = links;
+        LogSlice slice;
+        try {
+            slice = readIfReady(now, offset, limit, maxBytes);
+        } catch (RuntimeException e) {
+            if (Arrays.equals(now, links)) {
+                throw e;
+            }
+            return null;
+        }
+        if (slice != null && !Arrays.equals(now, links)) {
+            slice.close();
+            return null;
+        }
+        return slice;
+    }
+
+    private static @Nullable LogSlice readIfReady(
+            Link[] now, long offset, long limit, int maxBytes) {
         int at = now.length - 1;
         while (at > 0 && now[at].log.startOffset() > offset) {
             at--;
@@ -145,7 +181,24 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
 
     @Override
     public long startOffset() {
-        return start(links);
+        Link[] now = links;
+        return now.length == 1 ? start(now) : ofUnchangedChain(GenerationChain::start);
+    }
+
+    private <T> T ofUnchangedChain(Function<Link[], T> query) {
+        while (true) {
+            Link[] now = links;
+            try {
+                T answer = query.apply(now);
+                if (Arrays.equals(now, links)) {
+                    return answer;
+                }
+            } catch (RuntimeException e) {
+                if (Arrays.equals(now, links)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static long start(Link[] now) {
@@ -165,7 +218,20 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
 
     @Override
     public List<LogExtent> extents() {
-        Link[] now = links;
+        return ofUnchangedChain(GenerationChain::extents);
+    }
+
+    /** Returns the size of the generations that are in other engines than the given one. */
+    public long bytesOutside(String engine) {
+        return ofUnchangedChain(
+                now ->
+                        Arrays.stream(now)
+                                .filter(it -> !it.engine.name().equals(engine))
+                                .mapToLong(Link::sizeBytes)
+                                .sum());
+    }
+
+    private static List<LogExtent> extents(Link[] now) {
         if (now.length == 1) {
             return now[0].log.extents();
         }

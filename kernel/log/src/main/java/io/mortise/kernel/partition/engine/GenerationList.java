@@ -77,6 +77,30 @@ record GenerationList(List<Generation> live, List<Generation> doomed, long reser
         return new GenerationList(left, more, reserved);
     }
 
+    /** Returns a copy in which {@code copy}, which is incomplete, is marked for deletion. */
+    GenerationList copying(Generation copy) {
+        List<Generation> more = new ArrayList<>(doomed);
+        more.remove(copy);
+        more.add(copy);
+        return withDoomed(more);
+    }
+
+    /** Returns a copy in which a generation and its {@code copy} have changed places. */
+    GenerationList moved(Generation original, Generation copy) {
+        List<Generation> changed = new ArrayList<>(live);
+        changed.set(live.indexOf(original), copy);
+        List<Generation> left = new ArrayList<>(doomed);
+        left.remove(copy);
+        left.add(original);
+        return new GenerationList(changed, left, reserved);
+    }
+
+    /** Returns true if a generation is both live and, in another engine, doomed. */
+    boolean hasDoomedTwin() {
+        return doomed.stream()
+                .anyMatch(twin -> live.stream().anyMatch(it -> it.number() == twin.number()));
+    }
+
     GenerationList withDoomed(List<Generation> left) {
         return new GenerationList(live, left, reserved);
     }

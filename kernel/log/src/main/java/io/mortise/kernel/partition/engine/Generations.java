@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -48,6 +49,12 @@ public final class Generations {
 
     /** The contents of the generation file, or null if they are unknown. */
     private volatile @Nullable GenerationList list;
+
+    /** True if this process wrote the list. One that was only read may not be durable yet. */
+    private boolean saved;
+
+    /** The log that a move is filling. It is listed as doomed, but must not be deleted. */
+    private @Nullable Link copy;
 
     public Generations(PartitionInfo log, PartitionContext context, EngineFinder engines) {
         this.engines = engines;
@@ -113,7 +120,9 @@ public final class Generations {
     private void save(GenerationList changed) throws IOException {
         // If the write fails, it is unknown which list a restart would find.
         list = null;
+        saved = false;
         file.write(changed);
+        saved = true;
         list = changed;
     }
 
@@ -383,11 +392,29 @@ public final class Generations {
         deletePending();
     }
 
+    /** Deletes the doomed logs, if the engine of one has started since the last attempt. */
+    public void deleteLeftovers() throws IOException {
+        GenerationList known = list;
+        if (known == null || copy != null) {
+            return;
+        }
+        for (Generation one : known.doomed()) {
+            if (isRunning(one)) {
+                deletePending();
+                return;
+            }
+        }
+    }
+
     private void deletePending() throws IOException {
         GenerationList known = list();
+        if (!saved && known.hasDoomedTwin()) {
+            // A power loss could still bring back the list in which the other twin is doomed.
+            save(known);
+        }
         List<Generation> left = new ArrayList<>();
         for (Generation one : known.doomed()) {
-            if (!deleted(one)) {
+            if ((copy != null && copy.generation().equals(one)) || !deleted(one)) {
                 left.add(one);
             }
         }
@@ -401,6 +428,10 @@ public final class Generations {
             HostedEngine hosted = engine(one.engine());
             hosted.engine().deleteLog(name(hosted, one));
             return true;
+        } catch (RefusedException absent) {
+            LOG.debug(
+                    "{}: generation {} is deleted when its engine runs", log, one.number(), absent);
+            return false;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     "{}: cannot delete generation {}; the deletion will be retried",
@@ -408,6 +439,84 @@ public final class Generations {
                     one.number(),
                     e);
             return false;
+        }
+    }
+
+    // Moving the records of an older generation.
+
+    /**
+     * Creates an empty log for the records of an older generation, under the same number in another
+     * engine. It is listed as doomed until {@link #commitCopy}, so that a restart deletes it.
+     */
+    public LogStorage beginCopy(Link original, HostedEngine target, LogConfig config)
+            throws IOException {
+        Generation from = original.generation();
+        var twin = new Generation(from.number(), target.name(), from.startOffset());
+        GenerationList before = list();
+        try {
+            save(before.copying(twin));
+        } catch (IOException | RuntimeException e) {
+            list = before; // both lists have the same live generations
+            throw e;
+        }
+        target.engine().deleteLog(name(target, twin));
+        // The batches keep their epochs, which may be as low as 0.
+        LogStorage created = target.engine().openLog(name(target, twin), 0, config);
+        copy = new Link(twin, target, created);
+        return created;
+    }
+
+    /**
+     * Puts the complete and durable copy in the place of its original, which is then deleted.
+     *
+     * @throws IOException if that failed; if {@link #known} then returns false, the outcome is
+     *     unknown and the partition must be reopened
+     */
+    public void commitCopy(GenerationChain chain, Link original, int epoch) throws IOException {
+        Link filled = Objects.requireNonNull(copy);
+        copy = null;
+        filled.log().close();
+        // Open it as a restart would, before the original is given up.
+        Link link = openLog(filled.engine(), filled.generation(), log.settings(), epoch);
+        try {
+            requireSameRange(original, link);
+            save(list().moved(original.generation(), link.generation()));
+        } catch (IOException | RuntimeException e) {
+            closeQuietly(link);
+            throw e;
+        }
+        chain.exchange(original, link);
+        closeQuietly(original);
+        LOG.info(
+                "Moved the offsets {} to {} of {} from storage engine {} to {}",
+                link.log().startOffset(),
+                link.log().endOffset() - 1,
+                log,
+                original.generation().engine(),
+                link.generation().engine());
+        deletePending();
+    }
+
+    private static void requireSameRange(Link original, Link copy) throws IOException {
+        LogStorage from = original.log();
+        LogStorage to = copy.log();
+        if (to.startOffset() != from.startOffset() || to.endOffset() != from.endOffset()) {
+            throw new IOException(
+                    "the copy has the offsets from %d to %d instead of %d to %d"
+                            .formatted(
+                                    to.startOffset(),
+                                    to.endOffset() - 1,
+                                    from.startOffset(),
+                                    from.endOffset() - 1));
+        }
+    }
+
+    /** Closes an incomplete copy. {@link #deleteLeftovers} or the next opening deletes it. */
+    public void abandonCopy() {
+        Link incomplete = copy;
+        copy = null;
+        if (incomplete != null) {
+            closeQuietly(incomplete);
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The storage engines that run on this node. An engine that stores data on disk has one instance
@@ -52,7 +53,7 @@ public final class HostedEngines {
     private final PartitionContext context;
     private final Metrics metrics;
     private final Consumer<EngineWriter> threads;
-    private final SelfTrimming.TrimListener trimmed;
+    private final Function<String, SelfTrimming.TrimListener> trimmed;
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
     private final Map<Key, HostedEngine> open = new ConcurrentHashMap<>();
 
@@ -62,13 +63,14 @@ public final class HostedEngines {
     /**
      * Creates an empty registry.
      *
-     * @param trimmed notified when an engine deletes records on its own
+     * @param trimmed returns the listener for the named engine, which is notified when that deletes
+     *     records on its own
      */
     public HostedEngines(
             PartitionContext context,
             Metrics metrics,
             Consumer<EngineWriter> threads,
-            SelfTrimming.TrimListener trimmed) {
+            Function<String, SelfTrimming.TrimListener> trimmed) {
         this.context = context;
         this.metrics = metrics;
         this.threads = threads;
@@ -126,7 +128,7 @@ public final class HostedEngines {
         try {
             SelfTrimming trimming = PluginEngine.ability(engine, SelfTrimming.class);
             if (trimming != null) {
-                trimming.onTrim(trimmed);
+                trimming.onTrim(trimmed.apply(name));
             }
             var writer = new EngineWriter(name, engine, directory, context, metrics);
             Set<LogId> found =

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -23,10 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LogDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(LogDeletions.class);
 
-    /** The engine and directory id of a log that awaits deletion. */
-    private record Doomed(String engine, String directoryId) {
-        static Doomed of(HostedEngine hosted) {
-            return new Doomed(hosted.name(), String.valueOf(hosted.directory().id()));
+    /** A log that awaits deletion. During a move, two engines have a log with the same id. */
+    private record Doomed(LogId id, String engine, String directoryId) {
+        static Doomed of(LogId id, HostedEngine hosted) {
+            return new Doomed(id, hosted.name(), String.valueOf(hosted.directory().id()));
         }
     }
 
@@ -35,7 +35,7 @@ public final class LogDeletions {
     private final Placements placements;
 
     /** The logs whose deletion was deferred because their engine or directory was unavailable. */
-    private final Map<LogId, Doomed> waiting = new ConcurrentHashMap<>();
+    private final Set<Doomed> waiting = ConcurrentHashMap.newKeySet();
 
     public LogDeletions(PartitionContext context, HostedEngines engines, Placements placements) {
         this.context = context;
@@ -54,9 +54,9 @@ public final class LogDeletions {
             boolean nowhere = primary != null && !primary.onDisk();
             String noted = nowhere ? LogDirectory.PRIMARY : location.directoryId();
             String at = noted == null ? placements.recordedDirectory(log.logId()) : noted;
-            waiting.put(id, new Doomed(engine, at));
+            waiting.add(new Doomed(id, engine, at));
             HostedEngine hosted = engines.find(engine, at);
-            if (hosted != null && waiting.remove(id, Doomed.of(hosted))) {
+            if (hosted != null && waiting.remove(Doomed.of(id, hosted))) {
                 deleteNow(hosted, id);
             }
         } catch (IOException e) {
@@ -71,8 +71,9 @@ public final class LogDeletions {
 
     /** Schedules the deferred deletions of an engine instance that has become available. */
     public void delete(HostedEngine hosted) {
-        for (LogId id : List.copyOf(waiting.keySet())) {
-            if (waiting.remove(id, Doomed.of(hosted))) {
+        for (Doomed one : List.copyOf(waiting)) {
+            LogId id = one.id();
+            if (waiting.remove(Doomed.of(id, hosted))) {
                 context.scheduler().execute(() -> deleteNow(hosted, id));
             }
         }
@@ -88,7 +89,7 @@ public final class LogDeletions {
                     id,
                     hosted.directory(),
                     failed);
-            waiting.put(id, Doomed.of(hosted));
+            waiting.add(Doomed.of(id, hosted));
         }
     }
 }

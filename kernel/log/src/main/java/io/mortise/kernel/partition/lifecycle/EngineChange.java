@@ -35,6 +35,8 @@ final class EngineChange {
     /** Guarded by the lock of {@link LogControl}. */
     private @Nullable CompletableFuture<Void> inProgress;
 
+    private volatile @Nullable String failure;
+
     EngineChange(LogStateMachine log, PartitionContext context, LogControl control) {
         this.log = log;
         this.context = context;
@@ -48,6 +50,11 @@ final class EngineChange {
      */
     @Nullable CompletableFuture<Void> inProgress() {
         return inProgress;
+    }
+
+    /** Returns why the last attempt failed, or null if it did not. Thread-safe. */
+    @Nullable String failure() {
+        return failure;
     }
 
     /**
@@ -90,6 +97,7 @@ final class EngineChange {
                 log.info().configure(settings);
                 generations.drop(open, open.startOffset());
             }
+            failure = null;
             log.resume(open.active().engine().writer());
             finish();
             control.applySettings();
@@ -151,6 +159,7 @@ final class EngineChange {
      */
     private void abortMove(GenerationChain open, Exception cause) {
         LOG.error("Cannot move {} to its new storage engine; the move will be retried", log, cause);
+        failure = String.valueOf(cause.getMessage());
         if (generations.known()) {
             resumeOnCurrentEngine(open);
             context.scheduler()

@@ -40,6 +40,12 @@ public final class LogControl {
         /** Called when the log has been recovered, before the partition becomes the leader. */
         void opened(LogStorage storage) throws IOException;
 
+        /** Called when the open log has adopted the topic's settings, including its engine. */
+        void configured(GenerationChain open);
+
+        /** Called before the open log is closed or changes its engine. */
+        void restructuring();
+
         void leadershipWon();
 
         void leadershipLost(Refusal why);
@@ -119,7 +125,7 @@ public final class LogControl {
     }
 
     /** Returns the open log, or null if it is not open. The caller must hold the lock. */
-    @Nullable GenerationChain storage() {
+    public @Nullable GenerationChain storage() {
         return storage;
     }
 
@@ -135,7 +141,7 @@ public final class LogControl {
     }
 
     /** Like {@link #callExclusively}, for an action without a result. */
-    void runExclusively(Runnable action) {
+    public void runExclusively(Runnable action) {
         lock.lock();
         try {
             action.run();
@@ -224,8 +230,13 @@ public final class LogControl {
     }
 
     /** See {@link LogOpening#engineEpoch}. */
-    int openingEpoch() {
+    public int openingEpoch() {
         return steps.engineEpoch();
+    }
+
+    /** Returns why the last change of engine failed, or null if it did not. Does not block. */
+    public @Nullable String engineChangeFailure() {
+        return change.failure();
     }
 
     /** Returns the configuration of the engine that receives the appends. */
@@ -515,6 +526,7 @@ public final class LogControl {
         GenerationChain open = storage;
         storage = null;
         if (open != null) {
+            listener.restructuring();
             closeQuietly(open);
         }
     }
@@ -546,6 +558,7 @@ public final class LogControl {
             return;
         }
         if (Generations.behind(open, settings)) {
+            listener.restructuring();
             change.begin(open);
             return;
         }
@@ -560,6 +573,7 @@ public final class LogControl {
                     log,
                     e);
         }
+        listener.configured(open);
     }
 
     /** Takes the lock and calls {@link #applySettings}, unless the log has been closed. */

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps compaction and thinning away from a log while another node copies it. Each read of the copy
- * defers them for a while, so a copy that is abandoned needs no cleanup. Thread-safe.
+ * defers them for a while, so a copy that is abandoned needs no cleanup. A move to another engine
+ * holds the gate instead. Thread-safe.
  */
 public final class RewriteGate {
     /** The result of {@link #defer} while a rewrite is in progress. */
@@ -21,6 +22,7 @@ public final class RewriteGate {
     private long deferredUntilNanos;
     private long begun;
     private int inProgress;
+    private boolean held;
 
     RewriteGate(Clock clock) {
         this.clock = clock;
@@ -29,7 +31,7 @@ public final class RewriteGate {
 
     /** Returns true if a rewrite may run, in which case the caller must call {@link #end}. */
     public synchronized boolean tryBegin() {
-        if (deferredUntilNanos - clock.nanoTime() > 0) {
+        if (held || deferredUntilNanos - clock.nanoTime() > 0) {
             return false;
         }
         begun++;
@@ -39,6 +41,16 @@ public final class RewriteGate {
 
     public synchronized void end() {
         inProgress--;
+    }
+
+    /** Prevents rewrites until {@link #release}. Returns false if one is in progress. */
+    public synchronized boolean tryHold() {
+        held = inProgress == 0;
+        return held;
+    }
+
+    public synchronized void release() {
+        held = false;
     }
 
     /**

@@ -19,6 +19,11 @@ public interface GenerationalTopic extends Topic {
     /** Returns the storage engine of a generation, which must not exceed {@link #generation}. */
     String engineOf(int generation);
 
+    /** Returns true if the records of older generations are to be moved to the current engine. */
+    default boolean movesRecords() {
+        return false;
+    }
+
     /** Returns true if the setting was configured explicitly, for this topic or for all topics. */
     boolean chosen(String key);
 

@@ -23,6 +23,7 @@ import java.util.Map;
             TopicCommands.Describe.class,
             TopicCommands.Consumers.class,
             TopicCommands.Config.class,
+            TopicMoveCommand.class,
             TopicCommands.Delete.class
         })
 final class TopicCommands {

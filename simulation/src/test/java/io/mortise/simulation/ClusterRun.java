@@ -62,6 +62,7 @@ final class ClusterRun {
                     "Cannot store the copy ",
                     " is full, so topics ",
                     " to its new storage engine",
+                    "Cannot move the older records of ",
                     " cannot force a log to disk",
                     "Cannot replay shard ",
                     "Cannot determine which directory");

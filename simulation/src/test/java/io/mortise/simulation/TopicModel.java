@@ -153,7 +153,9 @@ final class TopicModel {
         String engine =
                 usesMemory ? MEMORY : random.nextBoolean() ? SEGMENT : NodeProcess.SECOND_ENGINE;
         requested = new State(current.partitions(), engine);
-
+        if (!usesMemory && choice == 5) {
+            return leader.topics.move(topicId, engine);
+        }
         Map<String, String> configs = engineConfigs(engine);
         if (mayTier(leader)) {
             configs.putAll(SimulatedBucket.topicConfigs(random));

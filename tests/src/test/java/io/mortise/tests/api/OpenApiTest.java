@@ -174,7 +174,9 @@ class OpenApiTest {
                         + " 'headers': [{'name': 'h', 'valueBase64': '/w=='}]}");
         api.post("/messages", "[{'topic': 'a', 'keyBase64': '/w==', 'value': null}]");
         getAll("/topics", "/topics/a", "/configs", "/messages?topic=a&from=start");
+        api.post("/topics/a/move", "{'engine': 'segment'}");
         getAll(
+                "/topics/a/move",
                 "/topics/a/consumers",
                 "/topics/a/history",
                 "/topics/a/flow",

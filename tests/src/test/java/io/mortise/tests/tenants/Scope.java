@@ -23,7 +23,7 @@ enum Scope {
                     """
                     GET,POST /topics; GET,PATCH,DELETE /topics/{name}; GET /topics/{name}/consumers
                     GET /topics/{name}/history; GET /topics/{name}/flow; GET /queues/{name}/history
-                    GET /groups/{name}/history; GET /clients/{id}/history
+                    GET /groups/{name}/history; GET /clients/{id}/history; GET,POST /topics/{name}/move
                     GET /transactions; GET /configs; GET,POST /messages; GET,DELETE /retained
                     GET /retained/{name}; GET /delayed; GET,DELETE /delayed/{name}
                     DELETE /delayed/{name}/{id}; GET /clients; GET,DELETE /clients/{id}; GET /sessions

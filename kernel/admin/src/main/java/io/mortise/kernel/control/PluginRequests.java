@@ -16,6 +16,7 @@ import io.mortise.kernel.plugin.HandoverResult;
 import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginPlan;
 import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.plugin.PluginVersions;
@@ -85,10 +86,25 @@ public final class PluginRequests implements AdminResource {
         answers.put("GET " + DOCTOR, (_, _, _) -> Map.of("findings", host.doctor()));
         answers.put("GET " + ROOT, (rights, _, _) -> list(rights));
         answers.put("GET " + ONE, (_, id, _) -> row(host.status(id)));
-        answers.put("DELETE " + ONE, (_, id, force) -> ownRow(host.uninstall(id, force)));
+        answers.put("DELETE " + ONE, (_, id, force) -> ownRow(uninstall(id, force)));
         answers.put("POST " + ONE + "/start", (_, id, _) -> row(host.start(id)));
         answers.put("POST " + ONE + "/stop", (_, id, _) -> row(host.stop(id)));
         answers.put("POST " + ONE + "/" + ROLLBACK, (_, id, _) -> upgradedRow(host.rollback(id)));
+    }
+
+    private PluginStatus uninstall(String id, boolean force) {
+        try {
+            return host.uninstall(id, force);
+        } catch (RefusedException refused) {
+            Refusal refusal = refused.refusal();
+            if (refusal.reason() != Reason.IN_USE || host.status(id).kind() != PluginKind.STORAGE) {
+                throw refused;
+            }
+            throw new RefusedException(
+                    Reason.IN_USE,
+                    refusal.message()
+                            + ". To move a topic, run 'mortise topic move TOPIC --engine NAME'");
+        }
     }
 
     @Override

@@ -144,6 +144,36 @@ paths:
           content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}}}}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /topics/{name}/move:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getTopicMove
+      tags: [topics]
+      summary: Get how much of a topic is still in earlier storage engines
+      description: Needs `describe_configs` on the topic. The details of a problem need `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/TopicMove'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: moveTopic
+      tags: [topics]
+      summary: Move a topic with its existing records to a storage engine
+      description: Sets `storage.engine`, and returns while the nodes copy. The request may be repeated. Needs `alter_configs` on the topic, and for an internal topic also `alter` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [engine]
+              properties: {engine: {type: string, description: An engine that supports the durability `DISK`}}
+              additionalProperties: false
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/TopicMove'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /configs:
     get:
       operationId: listConfigs
@@ -1376,6 +1406,24 @@ components:
         messages: {type: integer, format: int64, description: 'The number of offsets from start to end, without transaction markers. Records that were aborted or removed by compaction are included. The number of markers is estimated once retention has deleted some of more than 128 in a partition'}
         bytes: {type: integer, format: int64}
         lastTimestamp: {type: [integer, 'null'], format: int64, description: 'The highest record timestamp, in milliseconds since the Unix epoch'}
+    TopicMove:
+      type: object
+      required: [id, engine, state, nodes]
+      properties:
+        id: {type: string, description: The id of the topic}
+        engine: {type: string, description: The engine that receives new records}
+        state: {type: string, enum: [COMPLETE, MOVING, NOT_REQUESTED], description: '`COMPLETE` if every node has all records in that engine'}
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [node, partitions, movedPartitions, remainingBytes, problem]
+            properties:
+              node: {type: integer}
+              partitions: {type: integer}
+              movedPartitions: {type: integer}
+              remainingBytes: {type: integer, format: int64, description: An estimate for the partitions that are open}
+              problem: {type: [string, 'null'], description: Why a partition makes no progress}
     TopicDetails:
       allOf:
         - {$ref: '#/components/schemas/Topic'}

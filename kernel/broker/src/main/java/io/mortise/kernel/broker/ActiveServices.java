@@ -17,12 +17,15 @@ import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.admin.TenantContents;
 import io.mortise.kernel.admin.TenantRoutes;
 import io.mortise.kernel.admin.TopicDependents;
+import io.mortise.kernel.admin.TopicMoveRoutes;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.admin.TraceRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.client.ClientSupervisor;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClientsConfig;
 import io.mortise.kernel.control.ControlServer;
@@ -79,6 +82,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -438,6 +442,13 @@ final class ActiveServices {
         ClusterRoutes.add(
                 router, self, metadata, role.carrier(), BrokerLifecycle.version(), role.cluster());
         StorageRoutes.add(router, logs, node.topicNames(), disks::usage, () -> false);
+        ClusterNode member = role.cluster();
+        TopicMoveRoutes.add(
+                router,
+                topics,
+                logs,
+                directory.nodeId(),
+                member == null ? (_, _) -> Map.of() : new MemberStorage(member)::progress);
         BackupRoutes.add(router, () -> backupSource());
         return router;
     }

@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /** Opens the storage engines, the logs and the topics of a single node or a member. */
@@ -56,6 +58,7 @@ final class NodeStorage {
     private final LogDisks disks;
     private final TopicLogs logs;
     private volatile @Nullable BrokerTopics topics;
+    private volatile Function<String, List<String>> otherNodes = _ -> List.of();
 
     /**
      * Starts the storage plugins and the optional services.
@@ -120,6 +123,11 @@ final class NodeStorage {
 
     TopicLogs logs() {
         return logs;
+    }
+
+    /** Sets the source of the other nodes that need an engine, which keep its plugin installed. */
+    void askOtherNodesWith(Function<String, List<String>> usersOfEngine) {
+        otherNodes = usersOfEngine;
     }
 
     /** Opens the topics, which begins to open their logs. */
@@ -246,7 +254,12 @@ final class NodeStorage {
         opened.logs().retainOnlyWhen(readiness::areSessionsReplayed);
         plugins.register(
                 new StorageActivator(
-                        environment, opened.logs(), disks, this::topicName, options.stateIndex()));
+                        environment,
+                        opened.logs(),
+                        disks,
+                        this::topicName,
+                        engine -> otherNodes.apply(engine),
+                        options.stateIndex()));
         plugins.start(EnumSet.of(PluginKind.STORAGE));
         return opened;
     }

@@ -41,6 +41,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     private final LogHost logs;
     private final LogDisks disks;
     private final Function<TopicId, String> topicName;
+    private final Function<String, List<String>> otherNodes;
     private final String indexEngine;
     private final Map<String, List<String>> enginesByPlugin = new ConcurrentHashMap<>();
 
@@ -51,6 +52,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
      * Creates the activator.
      *
      * @param topicName resolves topic ids for messages
+     * @param otherNodes describes the other nodes that need an engine; may block
      * @param indexEngine the engine that stores the session index, or an empty string
      */
     StorageActivator(
@@ -58,7 +60,9 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
             LogHost logs,
             LogDisks disks,
             Function<TopicId, String> topicName,
+            Function<String, List<String>> otherNodes,
             String indexEngine) {
+        this.otherNodes = otherNodes;
         this.indexEngine = indexEngine;
         this.environment = environment;
         this.logs = logs;
@@ -104,6 +108,9 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
         }
         List<String> users = new ArrayList<>();
         names.forEach(name -> users.add("topic '" + name + "'"));
+        if (users.isEmpty()) {
+            enginesOf(pluginId).forEach(engine -> users.addAll(otherNodes.apply(engine)));
+        }
         if (enginesByPlugin.getOrDefault(pluginId, List.of()).contains(indexEngine)) {
             users.add("the sessions (state.index in mortise.yaml)");
         }

@@ -405,6 +405,15 @@ public final class ClusterNode implements AutoCloseable {
                                 CompletableFuture.supplyAsync(
                                         () -> replicator.serveCopy(request), scheduler::execute));
         opened.link()
+                .serve(
+                        FrameKind.STORAGE,
+                        request ->
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                StorageProtocol.respond(
+                                                        replicator.metadata(), logs, request),
+                                        scheduler::execute));
+        opened.link()
                 .holdConnectionsWhile(
                         () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());
         watch(logs, self);

@@ -5,8 +5,8 @@
  *
  * <p>Imports {@code cluster.group}, {@code cluster.member}, {@code cluster.peer}, {@code
  * cluster.ratis}, {@code cluster.replication}, {@code config}, {@code link}, {@code listener},
- * {@code metadata}, {@code partition}, {@code partition.core}, {@code plugin}, {@code runtime},
- * {@code topic}.
+ * {@code metadata}, {@code partition}, {@code partition.core}, {@code partition.move}, {@code
+ * plugin}, {@code runtime}, {@code topic}.
  */
 @NullMarked
 package io.mortise.kernel.cluster;

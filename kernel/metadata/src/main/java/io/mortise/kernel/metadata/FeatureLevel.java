@@ -77,7 +77,13 @@ public enum FeatureLevel {
      * AMQP's queues and policies store the author of their dead letter route, and the topics of
      * exchanges have a mark that tells whether they have copies.
      */
-    DEAD_LETTER_RIGHTS(17, 6);
+    DEAD_LETTER_RIGHTS(17, 6),
+
+    /**
+     * The metadata has the moves of topics to another engine, and members answer requests about
+     * their storage.
+     */
+    TOPIC_MOVES(18, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

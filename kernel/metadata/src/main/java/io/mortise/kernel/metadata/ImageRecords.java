@@ -10,6 +10,7 @@ import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
+import io.mortise.kernel.metadata.MetadataRecord.MoveRequested;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
@@ -127,6 +128,10 @@ final class ImageRecords {
             if (before == null || !before.generations().contains(generation)) {
                 records.add(put(after, generation));
             }
+        }
+        if (after.moveGeneration()
+                != (before == null ? TopicEntry.NO_MOVE : before.moveGeneration())) {
+            records.add(new MoveRequested(after.id().uuid(), after.moveGeneration()));
         }
         for (PartitionEntry partition : after.partitions()) {
             if (before == null || !before.partitions().contains(partition)) {

@@ -50,6 +50,12 @@ public sealed interface MetadataRecord {
     record GenerationPut(UUID topic, int generation, String engine, int partitions)
             implements MetadataRecord {}
 
+    /**
+     * Has the records of all earlier generations moved to the engine of a generation, for as long
+     * as that is the topic's last one.
+     */
+    record MoveRequested(UUID topic, int generation) implements MetadataRecord {}
+
     /** Adds or replaces a row of the partition map. */
     record PartitionPut(
             UUID topic, int partition, int leader, int server, int shard, int leaderEpoch)

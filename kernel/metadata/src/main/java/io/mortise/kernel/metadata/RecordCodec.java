@@ -29,6 +29,7 @@ final class RecordCodec {
                     new Kind("topic-deleted", 1, MetadataRecord.TopicDeleted.class),
                     new Kind("topic-configs", 1, MetadataRecord.TopicConfigured.class),
                     new Kind("generation", 1, MetadataRecord.GenerationPut.class),
+                    new Kind("move", 1, MetadataRecord.MoveRequested.class),
                     new Kind("partition", 2, MetadataRecord.PartitionPut.class),
                     new Kind("remote-root", 1, MetadataRecord.RemoteRootPut.class),
                     new Kind("user", 1, MetadataRecord.UserPut.class),

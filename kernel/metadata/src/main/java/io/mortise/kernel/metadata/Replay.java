@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
+import io.mortise.kernel.metadata.MetadataRecord.MoveRequested;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
@@ -64,6 +65,8 @@ final class Replay {
                     replace(image, topic(image, configured.id()).withConfigs(configured.configs()));
             case GenerationPut put ->
                     replace(image, topic(image, put.topic()).withGeneration(generation(put)));
+            case MoveRequested move ->
+                    replace(image, topic(image, move.topic()).withMove(move.generation()));
             case PartitionPut put -> {
                 TopicEntry topic = topic(image, put.topic());
                 yield replace(image, topic.withPartition(partition(topic, put)));
@@ -113,6 +116,7 @@ final class Replay {
                         created.autoCreated(),
                         created.configs(),
                         List.of(),
+                        TopicEntry.NO_MOVE,
                         List.of(),
                         PersistentMap.empty());
         if (image.topic(topic.id()) != null || image.topic(tenant, topic.name()) != null) {

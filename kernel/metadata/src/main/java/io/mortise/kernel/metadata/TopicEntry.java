@@ -3,6 +3,7 @@
 package io.mortise.kernel.metadata;
 
 import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.LogId;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param configs the configs that are set on this topic itself
  * @param generations the storage engines that it has used, in order and without gaps; empty for a
  *     topic that predates generations, which has a single one on its configured engine
+ * @param moveGeneration the generation for which a move was last requested, or {@link #NO_MOVE}
  * @param partitions the partitions in order, starting at 0
  * @param roots the roots of the partitions that have been tiered
  */
@@ -28,8 +30,11 @@ public record TopicEntry(
         boolean autoCreated,
         Map<String, String> configs,
         List<GenerationEntry> generations,
+        int moveGeneration,
         List<PartitionEntry> partitions,
         PersistentMap<Integer, RemoteRoot> roots) {
+    public static final int NO_MOVE = -1;
+
     public TopicEntry {
         configs = Map.copyOf(configs);
         generations = List.copyOf(generations);
@@ -38,7 +43,16 @@ public record TopicEntry(
 
     TopicEntry withConfigs(Map<String, String> changed) {
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, changed, generations, partitions, roots);
+                id,
+                tenant,
+                name,
+                internal,
+                autoCreated,
+                changed,
+                generations,
+                moveGeneration,
+                partitions,
+                roots);
     }
 
     TopicEntry withGeneration(GenerationEntry generation) {
@@ -54,7 +68,40 @@ public record TopicEntry(
         List<GenerationEntry> changed = new ArrayList<>(generations);
         changed.add(generation);
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, configs, changed, partitions, roots);
+                id,
+                tenant,
+                name,
+                internal,
+                autoCreated,
+                configs,
+                changed,
+                moveGeneration,
+                partitions,
+                roots);
+    }
+
+    TopicEntry withMove(int generation) {
+        return new TopicEntry(
+                id,
+                tenant,
+                name,
+                internal,
+                autoCreated,
+                configs,
+                generations,
+                generation,
+                partitions,
+                roots);
+    }
+
+    /** Returns the number of the generation that should receive appends. */
+    public int generation() {
+        return Math.max(0, generations.size() - 1);
+    }
+
+    /** Returns true if a move was requested, and the topic has not changed its engine since. */
+    public boolean movesRecords() {
+        return moveGeneration == generation();
     }
 
     TopicEntry withPartition(PartitionEntry partition) {
@@ -74,7 +121,23 @@ public record TopicEntry(
             changed.set(partition.partition(), partition);
         }
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, configs, generations, changed, roots);
+                id,
+                tenant,
+                name,
+                internal,
+                autoCreated,
+                configs,
+                generations,
+                moveGeneration,
+                changed,
+                roots);
+    }
+
+    /** Returns the id of each partition's log. */
+    public List<LogId> logIds() {
+        return partitions.stream()
+                .map(it -> new LogId(tenant, id, it.partition(), it.shard()))
+                .toList();
     }
 
     public RemoteRoot root(int partition) {
@@ -96,6 +159,7 @@ public record TopicEntry(
                 autoCreated,
                 configs,
                 generations,
+                moveGeneration,
                 partitions,
                 roots.with(partition, root));
     }

@@ -131,7 +131,12 @@ public final class BrokerTopic implements GenerationalTopic {
 
     @Override
     public int generation() {
-        return Math.max(0, entry.generations().size() - 1);
+        return entry.generation();
+    }
+
+    @Override
+    public boolean movesRecords() {
+        return entry.movesRecords();
     }
 
     @Override
@@ -235,9 +240,11 @@ public final class BrokerTopic implements GenerationalTopic {
         return true;
     }
 
-    /** Adopts a changed metadata entry. Returns true if the configs or the engine changed. */
+    /** Adopts a changed metadata entry. Returns true if the configs, engine or move changed. */
     boolean follow(TopicEntry changed) {
-        boolean sameEngine = entry.generations().equals(changed.generations());
+        boolean sameEngine =
+                entry.generations().equals(changed.generations())
+                        && entry.moveGeneration() == changed.moveGeneration();
         entry = changed;
         if (sameEngine && configs.own().equals(changed.configs())) {
             return false;

@@ -7,6 +7,7 @@ import io.mortise.kernel.metadata.Metadata.Decision;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
+import io.mortise.kernel.metadata.MetadataRecord.MoveRequested;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.RemoteRootPut;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
@@ -377,6 +378,15 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
                         });
     }
 
+    /**
+     * Makes {@code engine} the topic's engine, and has every node move the existing records there.
+     * The stage completes when the request is committed.
+     */
+    public CompletionStage<Void> move(TopicId id, String engine) {
+        return metadata.change(image -> decisions.move(image, id, engine, metadata.featureLevel()))
+                .thenAccept(_ -> {});
+    }
+
     private CompletionStage<Void> checkDiscard(
             @Nullable BrokerTopic topic, Map<String, @Nullable String> changes) {
         try {
@@ -450,6 +460,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
                 case TopicCreated it -> touched.add(new TopicId(it.id()));
                 case TopicConfigured it -> touched.add(new TopicId(it.id()));
                 case GenerationPut it -> touched.add(new TopicId(it.topic()));
+                case MoveRequested it -> touched.add(new TopicId(it.topic()));
                 case PartitionPut it -> touched.add(new TopicId(it.topic()));
                 case TopicDeleted it -> touched.add(new TopicId(it.id()));
                 case RemoteRootPut it -> rerooted.add(new TopicId(it.topic()));

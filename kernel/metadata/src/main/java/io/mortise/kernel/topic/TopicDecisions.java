@@ -7,6 +7,7 @@ import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
+import io.mortise.kernel.metadata.MetadataRecord.MoveRequested;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
 import io.mortise.kernel.metadata.MetadataRecord.TopicCreated;
@@ -208,6 +209,32 @@ final class TopicDecisions {
             checkReplicatedChange(engineBefore, engine);
             nextGeneration(topic, engineBefore, engine, records);
         }
+        return new Change<>(records, id);
+    }
+
+    Change<TopicId> move(MetadataImage image, TopicId id, String engine, FeatureLevel level) {
+        if (!level.includes(FeatureLevel.TOPIC_MOVES)) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "moving a topic needs feature level %d. First upgrade and start all nodes"
+                            .formatted(FeatureLevel.TOPIC_MOVES.number()));
+        }
+        TopicEntry topic = known(image, id);
+        if (engines.engines().containsKey(engine) && !isPersistent(engine)) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    ("topic '%s' is not moved, because storage engine %s does not support"
+                         + " durability DISK and could lose the existing records. To store only new"
+                         + " records there, set the topic's storage.engine")
+                            .formatted(topic.name(), engine));
+        }
+        var choice = Map.<String, @Nullable String>of(TopicConfigKey.STORAGE_ENGINE.key, engine);
+        List<MetadataRecord> records = new ArrayList<>(alterConfig(image, id, choice).records());
+        int generation =
+                records.getLast() instanceof GenerationPut next
+                        ? next.generation()
+                        : topic.generation();
+        records.add(new MoveRequested(id.uuid(), generation));
         return new Change<>(records, id);
     }
 

@@ -25,6 +25,7 @@ final class RecordCodecTest {
                     new MetadataRecord.TopicCreated(ID, "t", "n", true, false, Map.of("a", "b")),
                     new MetadataRecord.TopicConfigured(ID, Map.of("c", "d")),
                     new MetadataRecord.GenerationPut(ID, 0, "memory", 4),
+                    new MetadataRecord.MoveRequested(ID, 0),
                     new MetadataRecord.PartitionPut(ID, 0, 2, 3, 4, 5),
                     new MetadataRecord.RemoteRootPut(
                             ID, 0, 1, 2, 3, "m", 4, 5, 6, 7, 8, 1, 2, 9, 10),

@@ -99,7 +99,7 @@ final class BrokerTopicsTest {
     }
 
     @Test
-    void storingThePublisherNeedsItsFeatureLevel() throws Exception {
+    void storingThePublisherAndMovingNeedTheirFeatureLevels() throws Exception {
         topics.close();
         metadata.close();
         var local = new LocalMetadataLog(files, "member", 1 << 20);
@@ -128,6 +128,8 @@ final class BrokerTopicsTest {
                 .hasMessageContaining("message.publisher.enable needs feature level 11");
 
         await(metadata.raiseFeatureLevel(FeatureLevel.JOURNAL_GROUPS));
+        assertThatThrownBy(() -> await(topics.move(topic.id(), "segment")))
+                .hasMessageContaining("moving a topic needs feature level 18");
         assertThat(await(topics.create(spec("new", 1, configs))).configs()).isEqualTo(configs);
     }
 
@@ -339,6 +341,30 @@ final class BrokerTopicsTest {
                 Reason.INVALID_CONFIG,
                 "the levels that the storage engine 'memory' supports");
         assertThat(topic.config("retention.ms")).isEqualTo("77");
+    }
+
+    @Test
+    void aMoveLastsUntilTheEngineChangesAgain() throws Exception {
+        var memory = Map.of("storage.engine", "memory", "durability", "MEMORY");
+        TopicId id = await(topics.create(spec("t", 2, memory))).id();
+        assertThatThrownBy(() -> await(topics.move(id, "memory")))
+                .hasMessageContaining("could lose the existing records");
+        assertThatThrownBy(() -> await(topics.move(id, "absent")))
+                .hasMessageContaining("memory, segment");
+        await(topics.move(id, "segment"));
+        await(topics.move(id, "segment"));
+        await(topics.alterConfig(id, Map.of("retention.ms", "5")));
+        topics.close();
+        metadata.close();
+        open();
+        BrokerTopic topic = topics.find(id);
+        assertThat(topic).isNotNull();
+        assertThat(topic.generation()).isOne();
+        assertThat(topic.configs()).containsEntry("storage.engine", "segment");
+        assertThat(topic.movesRecords()).isTrue();
+
+        await(topics.alterConfig(id, new HashMap<>(memory)));
+        assertThat(topic.movesRecords()).isFalse();
     }
 
     @Test

@@ -28,7 +28,10 @@ public enum FrameKind {
     STREAM(6, FrameKind.SMALL_BYTES),
 
     /** Reports a journal group to the active node, which responds with its orders. */
-    JOURNAL(7, FrameKind.SMALL_BYTES);
+    JOURNAL(7, FrameKind.SMALL_BYTES),
+
+    /** Asks a member which engines store its replica. Needs feature level 18. */
+    STORAGE(8, FrameKind.SMALL_BYTES);
 
     static final int SMALL_BYTES = 256 * 1024;
 

@@ -15,7 +15,7 @@ class FeaturesTest {
 
     @Test
     void aFeatureWithoutItsRequirementIsAbsent() {
-        assertThat(WITHOUT_RATIS.present()).containsExactly("connectors", "remote");
+        assertThat(WITHOUT_RATIS.present()).containsExactly("connectors", "operations", "remote");
         assertThat(WITHOUT_RATIS.absence(Features.JOURNAL))
                 .contains("--with journal", "add the artifacts of org.apache.ratis to a Maven");
     }

@@ -54,19 +54,4 @@ record AbsentUnit(PluginDescriptor descriptor, Origin origin, String fault) impl
     public ClassLoader open() {
         throw new IllegalStateException(fault);
     }
-
-    @Override
-    public void close() {
-        // Nothing was opened.
-    }
-
-    @Override
-    public void uninstall() {
-        // Nothing is installed.
-    }
-
-    @Override
-    public boolean unloads() {
-        return false;
-    }
 }

@@ -35,19 +35,4 @@ record BorrowedUnit(PluginUnit owner, WarmUpLoader loader) implements PluginUnit
     public boolean owns(Class<?> type, ClassLoader opened) {
         return owner.owns(type, loader.getParent());
     }
-
-    @Override
-    public void close() {
-        // The owner keeps the classes.
-    }
-
-    @Override
-    public void uninstall() {
-        // The owner keeps the bundle.
-    }
-
-    @Override
-    public boolean unloads() {
-        return false;
-    }
 }

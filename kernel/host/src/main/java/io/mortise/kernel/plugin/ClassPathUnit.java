@@ -70,21 +70,6 @@ record ClassPathUnit(
         return loader;
     }
 
-    @Override
-    public void close() {
-        // The classes belong to the application.
-    }
-
-    @Override
-    public void uninstall() {
-        // A plugin cannot be removed from the class path.
-    }
-
-    @Override
-    public boolean unloads() {
-        return false;
-    }
-
     /** Returns the manifest next to a descriptor, or empty attributes if there is none. */
     private static Attributes manifest(String descriptor) {
         try (InputStream in =

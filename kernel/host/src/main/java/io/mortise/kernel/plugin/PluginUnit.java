@@ -41,11 +41,13 @@ interface PluginUnit {
     /**
      * Releases the classes so that the loader can be collected. They must not be used afterwards.
      */
-    void close();
+    default void close() {}
 
     /** Removes the bundle from the framework. Call it only after {@link #close}. */
-    void uninstall();
+    default void uninstall() {}
 
-    /** Returns true if {@link #close} releases the loader, which it cannot on a flat class path. */
-    boolean unloads();
+    /** Returns true if the unit has a loader of its own, which {@link #close} releases. */
+    default boolean unloads() {
+        return false;
+    }
 }

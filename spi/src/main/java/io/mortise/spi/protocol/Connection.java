@@ -140,11 +140,12 @@ public interface Connection {
     void established();
 
     /**
-     * Reports that the plugin closes this connection because of an error in its own code, not
-     * because of the client or the network. The kernel raises an alarm while that happens to all
-     * new connections. It neither logs the error nor closes the connection.
+     * Reports that the plugin fails this connection because of an error in its own code, not
+     * because of the client or the network. While that happens to all new connections, the kernel
+     * raises an alarm, or reverts an upgrade that is in progress. It neither logs the error nor
+     * closes the connection.
      */
-    default void reportInternalError() {
+    default void reportInternalError(Throwable cause) {
         // Default for a connection that no listener has accepted.
     }
 

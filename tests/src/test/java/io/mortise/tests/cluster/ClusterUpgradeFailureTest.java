@@ -5,6 +5,7 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_int;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
@@ -26,6 +27,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A plugin's new version fails on a node other than the active one. */
 @Tag("system")
@@ -40,10 +42,20 @@ class ClusterUpgradeFailureTest {
     void start() throws Exception {
         Path bundles = Files.createDirectory(folder.resolve("bundles"));
         for (String id :
-                List.of("storage-segment", "storage-memory", "auth-builtin", "protocol-mqtt")) {
+                List.of(
+                        "storage-segment",
+                        "storage-tiered",
+                        "storage-directory",
+                        "storage-memory",
+                        "auth-builtin",
+                        "admin-http",
+                        "protocol-mqtt")) {
             Files.copy(Shipped.bundle(id), bundles.resolve(id + ".jar"));
         }
-        cluster = new EmbeddedCluster(folder, "", (_, builder) -> builder.bundles(bundles));
+        String config =
+                "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
+                        .formatted(Files.createDirectory(folder.resolve("bucket")));
+        cluster = new EmbeddedCluster(folder, config, (_, builder) -> builder.bundles(bundles));
         cluster.withStableLeader().start().awaitInSync();
     }
 
@@ -54,11 +66,49 @@ class ClusterUpgradeFailureTest {
     }
 
     @Test
-    void aMemberThatCannotStartItFailsTheCommand() throws Exception {
+    void aVersionThatOneMemberCannotStartServesOnNoNode() throws Exception {
+        var auth =
+                new DefectiveBuild("auth-builtin", "9.0.0")
+                        .throwing("BuiltinAuth", "open", failingFromStart(2));
+        var admin =
+                new DefectiveBuild("admin-http", "9.0.0")
+                        .throwing("AdminHttp", "startPassive", failingFromStart(2));
+        var store =
+                new DefectiveBuild("storage-directory", "9.0.0")
+                        .throwing("DirectoryStoreProvider", "open", failingFromStart(2));
+        var tier =
+                new DefectiveBuild("storage-tiered", "9.0.0")
+                        .throwing("TieredStorageProvider", "open", failingFromStart(2));
+        for (DefectiveBuild build : List.of(auth, admin, store, tier)) {
+            System.clearProperty(STARTED);
+            assertThat(upgrade(build))
+                    .contains("nothing was changed, because node", DefectiveBuild.DEFECT);
+            assertThat(System.getProperty(STARTED))
+                    .as("the trials of both passive nodes")
+                    .hasSize(2);
+        }
+        List<String> plugins =
+                List.of("auth-builtin", "admin-http", "storage-directory", "storage-tiered");
+        for (int id : EmbeddedCluster.NODES) {
+            for (String plugin : plugins) {
+                assertRunsShipped(cluster.node(id), plugin);
+                assertThat(cluster.node(id).plugins().status(plugin).shipped()).isTrue();
+            }
+        }
+        for (String plugin : plugins) {
+            assertThat(upgrade(new DefectiveBuild(plugin, "9.0.1"))).contains("9.0.1 is active");
+            for (int id : EmbeddedCluster.NODES) {
+                assertThat(cluster.node(id).plugins().status(plugin).version()).isEqualTo("9.0.1");
+            }
+        }
+    }
+
+    @Test
+    void aMemberThatCannotStartItAfterItsTrialHasItWithdrawn() throws Exception {
+        // Two trials and the start on the active node succeed.
         var build =
                 new DefectiveBuild("auth-builtin", "9.0.0")
-                        .throwing(
-                                "BuiltinAuth", "open", ClusterUpgradeFailureTest::hasStartedBefore);
+                        .throwing("BuiltinAuth", "open", failingFromStart(4));
 
         assertThat(upgrade(build)).contains(DefectiveBuild.DEFECT, "the upgrade was withdrawn");
 
@@ -109,15 +159,26 @@ class ClusterUpgradeFailureTest {
         }
     }
 
-    /** Pushes 0 at the first call in this process, and 1 afterwards. */
-    private static void hasStartedBefore(CodeBuilder code) {
-        code.loadConstant(STARTED)
-                .dup()
-                .invokestatic(
-                        ClassDesc.of("java.lang.System"),
-                        "setProperty",
-                        MethodTypeDesc.of(CD_String, CD_String, CD_String))
-                .instanceOf(CD_String);
+    /**
+     * Returns a condition that holds from the nth call in this process on. A property counts the
+     * calls.
+     */
+    private static Consumer<CodeBuilder> failingFromStart(int nth) {
+        ClassDesc system = ClassDesc.of("java.lang.System");
+        MethodTypeDesc ofTwoStrings = MethodTypeDesc.of(CD_String, CD_String, CD_String);
+        return code ->
+                code.loadConstant(STARTED)
+                        .dup()
+                        .loadConstant("")
+                        .invokestatic(system, "getProperty", ofTwoStrings)
+                        .loadConstant("x")
+                        .invokevirtual(CD_String, "concat", MethodTypeDesc.of(CD_String, CD_String))
+                        .dup_x1()
+                        .invokestatic(system, "setProperty", ofTwoStrings)
+                        .pop()
+                        .invokevirtual(CD_String, "length", MethodTypeDesc.of(CD_int))
+                        .loadConstant(nth)
+                        .idiv();
     }
 
     private String upgrade(DefectiveBuild build) throws Exception {

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.mortise.cli.Main;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
@@ -29,6 +32,7 @@ import io.mortise.spi.protocol.ConnectionHandover;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.DefectiveBuild;
+import io.mortise.tests.plugin.RepeatedUse;
 import io.mortise.tests.plugin.Tokens;
 import io.mortise.tests.process.ChildProcess;
 import io.netty.util.ResourceLeakDetector;
@@ -53,12 +57,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -66,6 +71,8 @@ import java.util.stream.IntStream;
 @Tag("system")
 @Timeout(300)
 class PluginUpgradeTest {
+    private static final int DEVICES = Boolean.getBoolean("mortise.deep") ? 5_000 : 200;
+
     private final ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
     private final List<CodecClient> clients = new ArrayList<>();
     @TempDir private Path folder;
@@ -305,7 +312,7 @@ class PluginUpgradeTest {
     @Test
     void aFailedAdoptionCostsOnlyThatConnectionAndNoWill() throws Exception {
         List<CodecClient> devices = new ArrayList<>();
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < DEVICES; i++) {
             devices.add(open("device-" + i));
         }
         CodecClient fatal = open("x".repeat(2_000));
@@ -336,13 +343,13 @@ class PluginUpgradeTest {
             open("late").publish("wills/none", 1, 1, bytes("no will"));
             assertThat(wills.succeeds()).contains("no will").containsOnlyOnce("sending CONNECT");
         }
-        Await.until("the watcher has left", () -> mqttClients() == 201);
-        assertThat(upgrade()).endsWith("connections: 201 kept, 0 closed\n");
+        Await.until("the watcher has left", () -> mqttClients() == DEVICES + 1);
+        assertThat(upgrade()).endsWith("connections: " + (DEVICES + 1) + " kept, 0 closed\n");
     }
 
     @Test
     void aBuildThatAdoptsNothingCostsAtMostOneConnectionForEachLoop() throws Exception {
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < DEVICES; i++) {
             open("device-" + i);
         }
         long loops =
@@ -350,10 +357,47 @@ class PluginUpgradeTest {
                         .filter(it -> it.getName().matches("mortise-protocol-mqtt-\\d+"))
                         .count();
 
+        CodecClient watcher = connect();
+        Properties lasting =
+                Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 600).build();
+        watcher.open("watcher", true, 0, lasting);
+        watcher.subscribe("wills/#", 1);
+        watcher.close();
+        Await.until("the watcher has left", () -> mqttClients() == DEVICES);
+
         assertThatThrownBy(() -> upgrade(build().throwing("MqttServer", "adopt")))
                 .hasMessageContaining("keeps running");
 
-        assertThat(mqttClients()).isBetween(200 - loops, 199L);
+        assertThat(mqttClients()).isBetween(DEVICES - loops, DEVICES - 1L);
+        open("late").publish("wills/none", 1, 1, bytes("no will"));
+        CodecClient returned = connect();
+        returned.open("watcher", false, 0, lasting);
+        assertThat(text(receivePublish(returned))).isEqualTo("no will");
+    }
+
+    @Test
+    void aBuildThatFailsItsFirstLoginsReturnsAllConnectionsAndFailsTheCommand() throws Exception {
+        List<CodecClient> devices = new ArrayList<>();
+        for (int i = 0; i < DEVICES; i++) {
+            devices.add(open("device-" + i));
+        }
+        try (var wills = watchWills();
+                var _ = new RepeatedUse(this::connectWithoutWill)) {
+            assertThatThrownBy(() -> upgrade(build().throwing("ConnectHandler", "onConnect")))
+                    .hasMessageContainingAll(
+                            "failed at its first use", DefectiveBuild.DEFECT, "runs again");
+            publishOnEach(devices);
+            open("late").publish("wills/none", 1, 1, bytes("no will"));
+            assertThat(wills.succeeds()).contains("no will").containsOnlyOnce("sending CONNECT");
+        }
+        assertThat(broker.administration().health().alarms()).isEmpty();
+        assertThat(broker.plugins().status("protocol-mqtt").shipped()).isTrue();
+    }
+
+    private void connectWithoutWill() throws IOException {
+        try (CodecClient client = CodecClient.connectV5(broker.port("mqtt"))) {
+            client.open("visitor", true, 0, Properties.EMPTY);
+        }
     }
 
     @Test
@@ -388,14 +432,27 @@ class PluginUpgradeTest {
     }
 
     private long mqttClients() {
-        var request =
-                new Administration.Request(
-                        "GET", "/api/v1/clients", Map.of("limit", "1000"), null, new byte[0]);
-        byte[] body = broker.administration().handle(request).toCompletableFuture().join().body();
-        return Pattern.compile("\"listener\":\"mqtt\"")
-                .matcher(new String(body, UTF_8))
-                .results()
-                .count();
+        long count = 0;
+        var query = new HashMap<>(Map.of("limit", "1000"));
+        while (true) {
+            var request =
+                    new Administration.Request(
+                            "GET", "/api/v1/clients", Map.copyOf(query), null, new byte[0]);
+            byte[] body =
+                    broker.administration().handle(request).toCompletableFuture().join().body();
+            JsonNode page;
+            try {
+                page = new ObjectMapper().readTree(body);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            count +=
+                    Collections.frequency(page.get("clients").findValuesAsText("listener"), "mqtt");
+            if (!page.hasNonNull("next")) {
+                return count;
+            }
+            query.put("after", page.get("next").asText());
+        }
     }
 
     private static void publishOnEach(List<CodecClient> devices) throws IOException {

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_void;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.mortise.tests.distribution.Shipped;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
@@ -34,21 +37,49 @@ public final class DefectiveBuild {
 
     private static final String DESCRIPTOR = "META-INF/mortise/plugin.json";
 
-    private final Map<String, byte[]> entries = new LinkedHashMap<>();
+    private final Map<String, byte[]> entries;
 
     /** Reads a shipped bundle, and gives it a version. */
     public DefectiveBuild(String id, String version) throws IOException {
-        try (var jar = new ZipInputStream(Files.newInputStream(Shipped.bundle(id)))) {
-            for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
-                entries.put(entry.getName(), jar.readAllBytes());
-            }
-        }
+        this(Shipped.bundle(id), version);
+    }
+
+    /** Reads a bundle of this release, and gives it a version. */
+    public DefectiveBuild(Path bundle, String version) throws IOException {
+        entries = unzip(Files.readAllBytes(bundle));
         entries.compute(
                 DESCRIPTOR,
                 (_, json) ->
                         new String(json, UTF_8)
                                 .replace(System.getProperty("mortise.version"), version)
                                 .getBytes(UTF_8));
+    }
+
+    private DefectiveBuild(byte[] library) throws IOException {
+        entries = unzip(library);
+    }
+
+    private static Map<String, byte[]> unzip(byte[] bytes) throws IOException {
+        Map<String, byte[]> files = new LinkedHashMap<>();
+        try (var jar = new ZipInputStream(new ByteArrayInputStream(bytes))) {
+            for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+                files.put(entry.getName(), jar.readAllBytes());
+            }
+        }
+        return files;
+    }
+
+    /**
+     * Makes a method in one of the plugin's nested modules, given by its artifact id, always throw.
+     */
+    public DefectiveBuild throwingIn(String module, String type, String method) throws IOException {
+        String path = "lib/%s-%s.jar".formatted(module, System.getProperty("mortise.version"));
+        entries.put(
+                path,
+                new DefectiveBuild(requireNonNull(entries.get(path), path))
+                        .throwing(type, method)
+                        .zip());
+        return this;
     }
 
     /** Removes a class, given its simple name. */
@@ -108,12 +139,17 @@ public final class DefectiveBuild {
 
     /** Writes the jar, and returns its path. */
     public Path writeTo(Path file) throws IOException {
-        try (var jar = new ZipOutputStream(Files.newOutputStream(file))) {
+        return Files.write(file, zip());
+    }
+
+    private byte[] zip() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var jar = new ZipOutputStream(bytes)) {
             for (Map.Entry<String, byte[]> entry : entries.entrySet()) {
                 jar.putNextEntry(new ZipEntry(entry.getKey()));
                 jar.write(entry.getValue());
             }
         }
-        return file;
+        return bytes.toByteArray();
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.kernel.plugin.HandoverResult;
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
 import io.mortise.kernel.plugin.PluginActivator.Predecessor;
 import io.mortise.kernel.plugin.PluginScope;
+import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.ConnectionHandover;
@@ -44,6 +45,11 @@ record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration
     @Override
     public boolean ready() {
         return protocol.ready();
+    }
+
+    @Override
+    public PluginUse usage() {
+        return listeners.usage();
     }
 
     @Override

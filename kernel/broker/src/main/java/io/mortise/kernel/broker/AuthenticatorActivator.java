@@ -50,7 +50,8 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
         if (mayNameUsersOfTenants(scope)) {
             security.externalTenants().addAll();
         }
-        Registration link = security.register(scope.descriptor().id(), authenticator);
+        Registration link =
+                security.register(scope.descriptor().id(), authenticator, scope.calls());
         return new ActivePlugin() {
             @Override
             public boolean hasStaleKeys() {
@@ -63,6 +64,14 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
                 authenticator.close();
             }
         };
+    }
+
+    @Override
+    public ActivePlugin startOnTrial(PluginScope scope, AuthenticatorProvider provider)
+            throws Exception {
+        Authenticator authenticator =
+                provider.open(new HostedAuthenticatorContext(scope, environment, users, anonymous));
+        return _ -> authenticator.close();
     }
 
     /**

@@ -36,6 +36,7 @@ import io.mortise.spi.admin.PassiveAdminProvider;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
 import io.netty.buffer.ByteBuf;
@@ -133,11 +134,22 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
                 passive.startPassive(new Context(scope, listeners)), listeners, () -> {});
     }
 
+    @Override
+    public ActivePlugin startOnTrial(PluginScope scope, AdminProvider provider) throws Exception {
+        if (!(provider instanceof PassiveAdminProvider passive)) {
+            return _ -> {};
+        }
+        Protocol started = passive.startPassive(new Context(scope, null));
+        return _ -> started.close();
+    }
+
     private final class Context extends HostedContext implements PassiveAdminContext {
         private final PluginScope scope;
-        private final PluginListeners listeners;
 
-        Context(PluginScope scope, PluginListeners listeners) {
+        /** Null in a trial, which gets no connections and serves no pages. */
+        private final @Nullable PluginListeners listeners;
+
+        Context(PluginScope scope, @Nullable PluginListeners listeners) {
             super(scope, environment);
             this.scope = scope;
             this.listeners = listeners;
@@ -160,12 +172,12 @@ final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
 
         @Override
         public Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
-            return listeners.listen(spec, acceptor);
+            return listeners == null ? () -> {} : listeners.listen(spec, acceptor);
         }
 
         @Override
         public Registration serve(Pages pages) {
-            return scope.add(console.serve(pages));
+            return listeners == null ? () -> {} : scope.add(console.serve(pages));
         }
 
         @Override

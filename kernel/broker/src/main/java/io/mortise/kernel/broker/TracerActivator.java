@@ -9,6 +9,7 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.trace.BrokerTracing;
+import io.mortise.kernel.trace.GuardedTracer;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.trace.Tracer;
@@ -46,7 +47,7 @@ final class TracerActivator implements PluginActivator<TracerProvider> {
     @Override
     public ActivePlugin start(PluginScope scope, TracerProvider provider) throws Exception {
         Tracer tracer = provider.open(new HostedContext(scope, environment));
-        Registration registered = tracing.register(tracer);
+        Registration registered = tracing.register(new GuardedTracer(tracer, scope.calls()));
         return drainNanos -> {
             registered.close();
             tracer.close();

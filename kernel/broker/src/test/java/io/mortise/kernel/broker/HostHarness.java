@@ -55,7 +55,8 @@ final class HostHarness implements AutoCloseable {
             new LifecycleLimits(
                     TimeUnit.SECONDS.toNanos(1),
                     LifecycleLimits.DEFAULT.call(),
-                    LifecycleLimits.DEFAULT.storageCall());
+                    LifecycleLimits.DEFAULT.storageCall(),
+                    0);
 
     final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("test");
     final Map<String, ListenerSettings> listenerSettings = new HashMap<>();

@@ -173,7 +173,10 @@ class PluginLifecycleTest {
         long halfSecond = 500_000_000;
         broker =
                 new HostHarness(
-                        data, null, false, new LifecycleLimits(halfSecond, halfSecond, halfSecond));
+                        data,
+                        null,
+                        false,
+                        new LifecycleLimits(halfSecond, halfSecond, halfSecond, 0));
         assertRefused(
                 EchoBundles.stuck("echo", "1.0.0"),
                 "plugin 'echo' 1.0.0 did not start: its start did not return within 0 s: it is in ",

@@ -4,7 +4,7 @@
  * Creates spans for the messages that protocols report, and passes them to the running tracing
  * plugin.
  *
- * <p>Imports {@code record}, {@code routing}.
+ * <p>Imports {@code record}, {@code routing}, {@code runtime}.
  *
  * <ul>
  *   <li>Tracing neither modifies nor delays a message ({@code TracingTest}).

@@ -192,8 +192,8 @@ final class AcceptedConnection implements Connection {
     }
 
     @Override
-    public void reportInternalError() {
-        claim.plugin().failures().failed(round);
+    public void reportInternalError(Throwable cause) {
+        claim.plugin().failures().failed(round, cause.toString());
         round = ConnectionFailures.PAST_ROUND;
     }
 
@@ -214,9 +214,8 @@ final class AcceptedConnection implements Connection {
     /** Records that the next version of the plugin serves this connection. */
     void adoptedBy(Claim successor) {
         claim = successor;
-        if (round != ConnectionFailures.NO_ROUND) {
-            round = ConnectionFailures.PAST_ROUND;
-        }
+        round = ConnectionFailures.NO_ROUND;
+        successor.plugin().failures().adopted();
     }
 
     Arrival arrival() {

@@ -284,7 +284,7 @@ final class Claim {
             own.acceptor().accept(connection);
         } catch (RuntimeException | LinkageError bug) {
             if (!(bug instanceof RefusedException)) {
-                connection.reportInternalError();
+                connection.reportInternalError(bug);
             }
             LOG.error(
                     "Plugin '{}' failed to accept a connection; the connection is closed",

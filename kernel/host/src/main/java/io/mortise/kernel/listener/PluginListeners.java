@@ -5,6 +5,7 @@ package io.mortise.kernel.listener;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admission.ClientAdmissions;
+import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -62,6 +63,11 @@ public final class PluginListeners implements Registration {
     }
 
     ConnectionFailures failures() {
+        return failures;
+    }
+
+    /** Returns how the run has served its connections. */
+    public PluginUse usage() {
         return failures;
     }
 

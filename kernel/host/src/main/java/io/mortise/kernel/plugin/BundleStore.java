@@ -339,7 +339,11 @@ public final class BundleStore implements AutoCloseable {
 
     /** Installs a stored bundle in the OSGi framework. */
     BundleUnit load(StoredBundle kept) throws IOException {
-        return space.install(kept.bundle());
+        return load(kept.bundle());
+    }
+
+    BundleUnit load(VerifiedBundle bundle) throws IOException {
+        return space.install(bundle);
     }
 
     /**

@@ -207,14 +207,17 @@ public final class MemberBundles {
     /**
      * Fetches a bundle that the active node is about to install.
      *
-     * @throws RefusedException if this node's keys, SPI or settings do not allow it
+     * @throws RefusedException if this node's keys, SPI or settings do not allow it, or it does not
+     *     start here
      */
     public synchronized void stage(PluginEntry entry) throws IOException {
         store.spare(entry);
         hasUnusedFiles = true;
         BundleFile fetched = fetchIfAbsent(entry);
         try {
-            host.requireRunnable(store.verified(entry));
+            BundleStore.VerifiedBundle bundle = store.verified(entry);
+            host.requireRunnable(bundle);
+            host.upgrades().trial(bundle);
         } catch (RefusedException refused) {
             if (fetched != null) {
                 store.discard(fetched);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import io.mortise.kernel.runtime.PluginUse;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -29,6 +31,14 @@ public interface PluginActivator<P> {
     default ActivePlugin startBeside(PluginScope scope, P provider, Predecessor predecessor)
             throws Exception {
         return start(scope, provider);
+    }
+
+    /**
+     * Starts a provider without giving it any work, to learn whether it can start on this node. By
+     * default, nothing is started.
+     */
+    default ActivePlugin startOnTrial(PluginScope scope, P provider) throws Exception {
+        return _ -> {};
     }
 
     /** Returns the names of the resources that currently depend on the plugin. */
@@ -63,6 +73,14 @@ public interface PluginActivator<P> {
         /** Returns true if the provider cannot refresh its keys. Thread-safe. */
         default boolean hasStaleKeys() {
             return false;
+        }
+
+        /**
+         * Returns how the provider serves its callers, or null if the kernel records that in {@link
+         * PluginScope#calls}.
+         */
+        default @Nullable PluginUse usage() {
+            return null;
         }
 
         /** Returns the means to pass the provider's connections to its next version, or null. */

@@ -393,7 +393,7 @@ public final class PluginHost implements AutoCloseable {
             if (member != null) {
                 member.confirmUpgrade(status.id());
             }
-            return status;
+            return requireCleanStop(slot(status.id()), status, "upgraded");
         } finally {
             changing.unlock();
         }
@@ -414,10 +414,29 @@ public final class PluginHost implements AutoCloseable {
     public PluginStatus rollback(String id) throws IOException {
         changing.lock();
         try {
-            return changed(upgradeNow(upgrades.receivePrevious(slot(id).descriptor().id())));
+            return requireCleanStop(slot(id), revert(id), "rolled back");
         } finally {
             changing.unlock();
         }
+    }
+
+    /** Like {@link #rollback}, but ignores a failed stop. The caller holds the lock for changes. */
+    PluginStatus revert(String id) throws IOException {
+        return changed(upgradeNow(upgrades.receivePrevious(slot(id).descriptor().id())));
+    }
+
+    /**
+     * Returns the result of a completed command, or throws if the version that it ended has failed
+     * to stop.
+     */
+    private static PluginStatus requireCleanStop(
+            PluginSlot slot, PluginStatus result, String done) {
+        String failure = slot.takeStopFailure();
+        if (failure != null) {
+            throw new RefusedException(
+                    Reason.INTERNAL_ERROR, failure + "; the plugin is " + done + " nevertheless");
+        }
+        return result;
     }
 
     /** Builds the refusal for a change that was not committed, and that a restart may undo. */
@@ -445,7 +464,7 @@ public final class PluginHost implements AutoCloseable {
         refuseEngineChangeInCluster(slot);
         slot.stop();
         want(slot, DesiredState.STOPPED, " is stopped until the broker starts again");
-        return slot.status();
+        return requireCleanStop(slot, slot.status(), "stopped");
     }
 
     private void want(PluginSlot slot, DesiredState wanted, String unless) {
@@ -478,7 +497,7 @@ public final class PluginHost implements AutoCloseable {
             slot.uninstall(forced, () -> forget(slot.descriptor()));
             slots.remove(id);
             store.deleteUnusedBundles();
-            return changed(slot.status());
+            return requireCleanStop(slot, changed(slot.status()), "uninstalled");
         } finally {
             changing.unlock();
         }
@@ -602,17 +621,24 @@ public final class PluginHost implements AutoCloseable {
     }
 
     PluginRun run(PluginUnit unit, @Nullable PluginRun previous, Runnable onDefect) {
-        PluginDescriptor descriptor = unit.descriptor();
-        PluginRun run =
-                PluginRun.start(
-                        unit,
-                        PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id())),
-                        activators.byService(),
-                        limits.call(descriptor.kind()),
-                        previous,
-                        onDefect);
+        PluginRun run = launch(unit, PluginRun.beside(previous), onDefect);
         store.previous().started(unit);
         return run;
+    }
+
+    PluginRun runOnTrial(PluginUnit unit) {
+        return launch(unit, PluginActivator::startOnTrial, () -> {});
+    }
+
+    private PluginRun launch(PluginUnit unit, PluginRun.Starter starter, Runnable onDefect) {
+        PluginDescriptor descriptor = unit.descriptor();
+        return PluginRun.start(
+                unit,
+                PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id())),
+                activators.byService(),
+                limits.call(descriptor.kind()),
+                starter,
+                onDefect);
     }
 
     Registration hold(String id) {
@@ -621,6 +647,10 @@ public final class PluginHost implements AutoCloseable {
 
     long drainNanos() {
         return drains ? limits.drain() : 0;
+    }
+
+    long firstUseNanos() {
+        return limits.firstUse();
     }
 
     LoaderLeaks leaks() {

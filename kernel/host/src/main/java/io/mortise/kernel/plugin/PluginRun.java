@@ -6,8 +6,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
 import io.mortise.kernel.plugin.PluginActivator.Predecessor;
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.kernel.runtime.DisposableThreads;
 import io.mortise.kernel.runtime.PluginResources;
+import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.plugin.PluginConfig;
@@ -25,6 +27,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** One run of one version of a plugin, from its start until its resources are released. */
@@ -32,12 +35,14 @@ final class PluginRun {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRun.class);
     private static final long THREADS_END_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long HANDOVER_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_CAUSES = 20;
 
     private final PluginUnit unit;
     private final List<ActivePlugin> active = new CopyOnWriteArrayList<>();
     private final long callNanos;
     private final PluginResources resources;
+    private final CallFailures calls;
     private @Nullable PluginScope scope;
 
     /** Set if the start failed or timed out. A provider that starts later is stopped at once. */
@@ -47,15 +52,39 @@ final class PluginRun {
         this.unit = unit;
         this.scope = scope;
         this.callNanos = callNanos;
+        this.calls = scope.calls();
         this.resources =
                 unit.unloads() ? PluginResources.open(scope.loader()) : PluginResources.NONE;
+    }
+
+    /** Starts one provider. */
+    interface Starter {
+        <P> ActivePlugin start(PluginActivator<P> activator, PluginScope scope, P provider)
+                throws Exception;
+    }
+
+    /**
+     * Returns the starter of a run that serves.
+     *
+     * @param previous the run that it is to replace while both run, or null
+     */
+    static Starter beside(@Nullable PluginRun previous) {
+        Predecessor predecessor = previous == null ? null : previous.asPredecessor();
+        return new Starter() {
+            @Override
+            public <P> ActivePlugin start(
+                    PluginActivator<P> activator, PluginScope scope, P provider) throws Exception {
+                return predecessor == null
+                        ? activator.start(scope, provider)
+                        : activator.startBeside(scope, provider, predecessor);
+            }
+        };
     }
 
     /**
      * Starts every provider of the unit.
      *
      * @param callNanos the timeout for the start, and for the stop in addition to the drain time
-     * @param previous the run that this one is to replace while both run, or null
      * @param onDefect called before a failure is thrown, if the plugin's own code is its cause
      * @throws RefusedException if the start fails; the message names the plugin, the problem and
      *     the remedy, and the providers already started are stopped
@@ -65,7 +94,7 @@ final class PluginRun {
             PluginConfig config,
             Map<String, PluginActivator<?>> activators,
             long callNanos,
-            @Nullable PluginRun previous,
+            Starter starter,
             Runnable onDefect) {
         List<String> faults = unit.faults();
         if (!faults.isEmpty()) {
@@ -80,10 +109,7 @@ final class PluginRun {
                     loader,
                     callNanos,
                     () -> {
-                        run.startAll(
-                                scope,
-                                activators,
-                                previous == null ? null : previous.asPredecessor());
+                        run.startAll(scope, activators, starter);
                         return true;
                     });
             return run;
@@ -124,6 +150,27 @@ final class PluginRun {
 
     boolean hasStaleKeys() {
         return active.stream().anyMatch(ActivePlugin::hasStaleKeys);
+    }
+
+    /** Returns true if the run has served a caller, and does not fail by its own error. */
+    boolean isServing() {
+        return usages().anyMatch(PluginUse::hasServed) && defect() == null;
+    }
+
+    /** Returns the error with which the run fails its callers within a time, or null. Blocks. */
+    @Nullable String awaitDefect(long nanos) {
+        for (long left = nanos; left > 0 && defect() == null; left -= POLL_NANOS) {
+            LockSupport.parkNanos(this, POLL_NANOS);
+        }
+        return defect();
+    }
+
+    private @Nullable String defect() {
+        return usages().map(PluginUse::defect).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private Stream<PluginUse> usages() {
+        return active.stream().map(it -> Objects.<PluginUse>requireNonNullElse(it.usage(), calls));
     }
 
     /** Returns null unless the run has one provider, which can hand over its connections. */
@@ -210,23 +257,27 @@ final class PluginRun {
         return release(ending.loader(), faults);
     }
 
-    /** The result of a stop: the loader to check for a leak, if it is unloadable, and problems. */
-    record Ended(LoaderLeaks.@Nullable Suspect suspect, List<String> faults) {}
+    /**
+     * The result of a stop: the loader to check for a leak, if it is unloadable, and problems.
+     *
+     * @param failure why a provider's stop has failed, or null; it is also among the faults
+     */
+    record Ended(
+            LoaderLeaks.@Nullable Suspect suspect, @Nullable String failure, List<String> faults) {}
 
     private Ended release(ClassLoader loader, List<String> faults) {
+        String failure = faults.isEmpty() ? null : String.join("; ", faults);
         if (!unit.unloads()) {
-            return new Ended(null, faults);
+            return new Ended(null, failure, faults);
         }
         awaitThreads(loader, faults);
         var suspect = new LoaderLeaks.Suspect(unit.descriptor().title(), loader);
         unit.close();
-        return new Ended(suspect, faults);
+        return new Ended(suspect, failure, faults);
     }
 
     private void startAll(
-            PluginScope starting,
-            Map<String, PluginActivator<?>> activators,
-            @Nullable Predecessor predecessor)
+            PluginScope starting, Map<String, PluginActivator<?>> activators, Starter starter)
             throws Exception {
         if (unit.unloads()) {
             JdbcDrivers.register(starting.loader(), unit.descriptor().title());
@@ -241,22 +292,18 @@ final class PluginRun {
                                 + service
                                 + ", which this broker does not know: upgrade the broker");
             }
-            startProviders(starting, activator, predecessor);
+            startProviders(starting, activator, starter);
         }
     }
 
     private <P> void startProviders(
-            PluginScope starting, PluginActivator<P> activator, @Nullable Predecessor predecessor)
-            throws Exception {
+            PluginScope starting, PluginActivator<P> activator, Starter starter) throws Exception {
         boolean any = false;
         for (ServiceLoader.Provider<P> provider :
                 ServiceLoader.load(activator.service(), starting.loader()).stream().toList()) {
             if (unit.owns(provider.type(), starting.loader())) {
                 any = true;
-                ActivePlugin started =
-                        predecessor == null
-                                ? activator.start(starting, provider.get())
-                                : activator.startBeside(starting, provider.get(), predecessor);
+                ActivePlugin started = starter.start(activator, starting, provider.get());
                 active.add(started);
                 if (givenUp && active.remove(started)) {
                     started.stop(0);

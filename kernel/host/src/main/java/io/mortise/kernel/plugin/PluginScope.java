@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.PluginConfig;
 
@@ -22,6 +23,7 @@ public final class PluginScope implements AutoCloseable {
     private final PluginConfig config;
     private final ClassLoader loader;
     private final Deque<Registration> held = new ArrayDeque<>();
+    private final CallFailures calls = new CallFailures();
     private boolean closed;
 
     PluginScope(PluginDescriptor descriptor, PluginConfig config, ClassLoader loader) {
@@ -41,6 +43,11 @@ public final class PluginScope implements AutoCloseable {
     /** Returns the context class loader for every thread that runs the plugin's code. */
     public ClassLoader loader() {
         return loader;
+    }
+
+    /** Returns where the kernel records the outcome of its calls into this run. */
+    public CallFailures calls() {
+        return calls;
     }
 
     /** Closes {@code registration} when the scope closes, or immediately if it already has. */

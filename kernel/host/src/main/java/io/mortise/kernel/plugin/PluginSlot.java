@@ -4,6 +4,7 @@ package io.mortise.kernel.plugin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.kernel.plugin.PluginRun.Ended;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -15,7 +16,9 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * The lifecycle of one plugin across its versions. The lock is held for a whole operation, which
@@ -34,6 +37,9 @@ final class PluginSlot {
 
     /** The version that did not start, and in whose place the previous one was started. */
     private volatile @Nullable String abandonedVersion;
+
+    /** Why the last stop has failed, until a command has reported that. */
+    private final AtomicReference<@Nullable String> stopFailure = new AtomicReference<>();
 
     private LoaderLeaks.@Nullable Suspect leaked;
 
@@ -173,7 +179,8 @@ final class PluginSlot {
     }
 
     /**
-     * Replaces the current version with {@code next}, or keeps it if {@code next} fails to start.
+     * Replaces the current version with {@code next}, or keeps it if {@code next} fails to start,
+     * or at its first use.
      */
     void upgrade(PluginUnit next) {
         locked(
@@ -182,13 +189,60 @@ final class PluginSlot {
                     requireComplete(next);
                     if (run == null) {
                         replaceIdle(next);
-                    } else if (next.descriptor().exclusive() || unit.descriptor().exclusive()) {
-                        replaceOneByOne(next);
                     } else {
-                        replaceOverlapping(next);
+                        replaceRunning(next);
                     }
                     abandonedVersion = null;
                 });
+    }
+
+    /** Returns true if a version would replace the running one without a restart. */
+    boolean allowsTrial(PluginDescriptor next) {
+        return isRunning()
+                && Stream.of(next, unit.descriptor()).allMatch(it -> it.upgrade() == Upgrade.LIVE);
+    }
+
+    /**
+     * Starts and stops a version without giving it any work, and uninstalls it.
+     *
+     * @throws RefusedException if it does not start
+     */
+    void trial(PluginUnit next) {
+        locked(
+                () -> {
+                    requireComplete(next);
+                    try {
+                        if (run != null && excludes(next)) {
+                            trialAlone(next);
+                        } else {
+                            discard(host.runOnTrial(next));
+                        }
+                    } finally {
+                        next.uninstall();
+                    }
+                });
+    }
+
+    /** Stops the current version for the time of a trial. */
+    private void trialAlone(PluginUnit next) {
+        try (Registration _ = host.hold(unit.descriptor().id())) {
+            String note = end(unit);
+            try {
+                discard(host.runOnTrial(next));
+            } finally {
+                run = tryStart(unit);
+                become(PluginState.ACTIVE, null, note);
+            }
+        }
+    }
+
+    private boolean excludes(PluginUnit next) {
+        return next.descriptor().exclusive() || unit.descriptor().exclusive();
+    }
+
+    /** Returns why the last stop has failed, or null. Returns each failure once. */
+    @Nullable String takeStopFailure() {
+        return stopFailure.getAndSet(null);
     }
 
     /** Starts the previous version in the place of one that is FAILED. If it fails too, throws. */
@@ -209,6 +263,7 @@ final class PluginSlot {
     /** Records that the plugin's next start will have another version, or null for this one. */
     void awaitRestart(@Nullable String version) {
         abandonedVersion = null;
+        stopFailure.set(null);
         note(version == null ? null : "version " + version + " takes effect at restart");
     }
 
@@ -281,6 +336,48 @@ final class PluginSlot {
     }
 
     /**
+     * Replaces a running version. If that was serving, the next one is watched for a moment, and
+     * replaced in the same way if it fails its callers.
+     */
+    private void replaceRunning(PluginUnit next) {
+        PluginUnit old = unit;
+        boolean watched = requireNonNull(run).isServing();
+        replaceWith(next);
+        String defect = watched ? requireNonNull(run).awaitDefect(host.firstUseNanos()) : null;
+        if (defect == null) {
+            old.uninstall();
+            return;
+        }
+        String message = next.descriptor().title() + " failed at its first use: " + defect;
+        LOG.error("{}; returning to version {}", message, old.descriptor().version());
+        try {
+            replaceWith(old);
+        } catch (RefusedException also) {
+            throw new RefusedException(
+                    Reason.INTERNAL_ERROR,
+                    message + "; " + also.refusal().message() + " until the broker stops");
+        }
+        next.uninstall();
+        throw new RefusedException(
+                Reason.INTERNAL_ERROR, message + "; " + old.descriptor().version() + " runs again");
+    }
+
+    /** Leaves the replaced version installed. Uninstalls {@code next} if it fails. */
+    private void replaceWith(PluginUnit next) {
+        if (excludes(next)) {
+            replaceOneByOne(next);
+        } else {
+            replaceOverlapping(next);
+        }
+    }
+
+    /** Stops a run that is not the current one. */
+    private void discard(PluginRun unused) {
+        String title = unused.unit().descriptor().title();
+        unused.stop(host.drainNanos()).faults().forEach(fault -> LOG.warn("{}: {}", title, fault));
+    }
+
+    /**
      * Starts the new version beside the old one, which then hands over its connections, or drains
      * them. If the handover fails, the new version is stopped instead.
      */
@@ -291,9 +388,7 @@ final class PluginSlot {
             moved = requireNonNull(run).handOver(fresh);
         } catch (RefusedException failed) {
             LOG.error("{}", failed.refusal().message());
-            fresh.stop(host.drainNanos())
-                    .faults()
-                    .forEach(fault -> LOG.warn("{}: {}", next.descriptor().title(), fault));
+            discard(fresh);
             next.uninstall();
             throw keepsRunning(failed);
         }
@@ -306,12 +401,10 @@ final class PluginSlot {
                     moved.reason() == null ? "" : ", because " + moved.reason());
         }
         lastHandover = moved;
-        PluginUnit old = unit;
-        String note = end(old);
+        String note = end(unit);
         unit = next;
         run = fresh;
         become(PluginState.ACTIVE, null, note);
-        old.uninstall();
     }
 
     /** Stops the old version before starting the new one. Connections wait in the backlog. */
@@ -330,7 +423,6 @@ final class PluginSlot {
             unit = next;
             become(PluginState.ACTIVE, null, note);
         }
-        old.uninstall();
     }
 
     private PluginRun startBeside(PluginUnit next) {
@@ -368,6 +460,10 @@ final class PluginSlot {
         Ended ended = stopping.stop(host.drainNanos());
         List<String> faults = new ArrayList<>(ended.faults());
         stopping = null;
+        stopFailure.set(
+                ended.failure() == null
+                        ? null
+                        : ending.descriptor().title() + ": " + ended.failure());
         if (ended.suspect() != null) {
             String leak = host.leaks().check(ended.suspect());
             if (leak != null) {
@@ -420,6 +516,7 @@ final class PluginSlot {
     private void locked(Runnable operation) {
         lock.lock();
         try {
+            stopFailure.set(null);
             operation.run();
         } finally {
             lock.unlock();

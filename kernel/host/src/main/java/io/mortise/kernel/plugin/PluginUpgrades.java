@@ -6,6 +6,7 @@ import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.BundlePeers.FailedUpgrade;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
+import io.mortise.kernel.plugin.BundleStore.VerifiedBundle;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.kernel.plugin.PreviousVersions.Previous;
 import io.mortise.kernel.runtime.PlainFailure;
@@ -201,6 +202,24 @@ final class PluginUpgrades {
             store.previous().upgraded(old, former, entry, false);
         }
         return true;
+    }
+
+    /**
+     * Starts the version that the active node is about to run, without giving it any work. Does
+     * nothing unless it would replace another version that runs on this node.
+     *
+     * @throws RefusedException if it does not start
+     */
+    void trial(VerifiedBundle bundle) throws IOException {
+        PluginDescriptor next = bundle.contents().descriptor();
+        PluginSlot slot = host.slots().find(next.id());
+        if (slot != null
+                && !host.isEngineInCluster(slot)
+                && slot.allowsTrial(next)
+                && slot.unit() instanceof BundleUnit running
+                && !running.jar().hash().equals(bundle.file().hash())) {
+            slot.trial(store.load(bundle));
+        }
     }
 
     /** Remembers a failure whose repetition would disturb the clients of the running version. */

@@ -100,7 +100,7 @@ final class UpgradeWithdrawals {
                 "version %s of plugin '%s' has failed on another node (%s), "
                         .formatted(failure.version(), id, failure.cause());
         try {
-            host.rollback(id);
+            host.revert(id);
             outcome += "so the upgrade was withdrawn";
         } catch (IOException failed) {
             outcome += "and cannot be withdrawn: " + PlainFailure.text(failed);

@@ -14,11 +14,11 @@ class ConnectionFailuresTest {
     @Test
     void threeFailuresInARowCountUntilAConnectionIsServed() {
         failures.established();
-        failures.failed(NO_ROUND);
-        failures.failed(failures.established());
+        failures.failed(NO_ROUND, "a bug");
+        failures.failed(failures.established(), "a bug");
         assertThat(failures.isFailingAll()).isFalse();
-        failures.failed(failures.established());
-        assertThat(failures.isFailingAll()).isTrue();
+        failures.failed(failures.established(), "a bug");
+        assertThat(failures.defect()).isEqualTo("a bug");
         failures.established();
         assertThat(failures.isFailingAll()).isFalse();
     }
@@ -27,7 +27,7 @@ class ConnectionFailuresTest {
     void failuresAmongServedConnectionsDoNotCount() {
         for (int i = 0; i < 10; i++) {
             failures.established();
-            failures.failed(NO_ROUND);
+            failures.failed(NO_ROUND, "a bug");
             assertThat(failures.isFailingAll()).isFalse();
         }
     }
@@ -39,7 +39,7 @@ class ConnectionFailuresTest {
             failures.established();
         }
         for (int i = 0; i < 5; i++) {
-            failures.failed(round);
+            failures.failed(round, "a bug");
         }
         assertThat(failures.isFailingAll()).isFalse();
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -32,8 +33,8 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
      * Adds an authenticator after the existing ones of its {@linkplain ChainLink#rank rank}.
      * Closing the registration waits for its calls in progress.
      */
-    Registration add(String pluginId, Authenticator authenticator) {
-        ChainLink link = new ChainLink(pluginId, authenticator, scheduler, clock);
+    Registration add(String pluginId, Authenticator authenticator, CallFailures calls) {
+        ChainLink link = new ChainLink(pluginId, authenticator, calls, scheduler, clock);
         insert(link);
         return () -> {
             remove(link);

@@ -13,6 +13,7 @@ import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
 import io.mortise.kernel.metadata.MetadataRecord.UserRemoved;
 import io.mortise.kernel.runtime.BackgroundThreads;
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
@@ -151,10 +152,15 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      * progress.
      */
     public Registration register(String pluginId, Authenticator authenticator) {
+        return register(pluginId, authenticator, new CallFailures());
+    }
+
+    /** Like {@link #register(String, Authenticator)}, and records the outcome of its calls. */
+    public Registration register(String pluginId, Authenticator authenticator, CallFailures calls) {
         if (authenticator instanceof ExternalAuthenticator) {
             mayHaveExternalUsers = true;
         }
-        Registration link = chain.add(pluginId, authenticator);
+        Registration link = chain.add(pluginId, authenticator, calls);
         remembered.forgetAll();
         return () -> {
             link.close();

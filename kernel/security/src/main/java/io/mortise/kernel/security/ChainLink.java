@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.runtime.Clock;
@@ -46,6 +47,7 @@ final class ChainLink {
 
     private final String pluginId;
     private final Authenticator authenticator;
+    private final CallFailures calls;
     private final boolean judgesEveryone;
     private final int scramIterations;
     private final boolean usesClientDetails;
@@ -59,9 +61,15 @@ final class ChainLink {
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
     private boolean closed;
 
-    ChainLink(String pluginId, Authenticator authenticator, Scheduler scheduler, Clock clock) {
+    ChainLink(
+            String pluginId,
+            Authenticator authenticator,
+            CallFailures calls,
+            Scheduler scheduler,
+            Clock clock) {
         this.pluginId = pluginId;
         this.authenticator = authenticator;
+        this.calls = calls;
         this.loginOutage = new Outage(clock);
         this.lookupOutage = new Outage(clock);
         this.judgesEveryone = authenticator.judgesEveryone();
@@ -174,8 +182,11 @@ final class ChainLink {
                 return whenClosed;
             }
             thread.setContextClassLoader(authenticator.getClass().getClassLoader());
-            return question.get();
+            T answer = question.get();
+            calls.returned();
+            return answer;
         } catch (RuntimeException | LinkageError e) {
+            calls.threw(e);
             LOG.error(
                     "Authenticator {} failed; the client {} is denied.",
                     pluginId,

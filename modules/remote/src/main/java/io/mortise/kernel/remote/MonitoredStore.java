@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.remote;
 
+import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Registration;
 import io.mortise.spi.objects.ObjectStore;
@@ -54,11 +55,13 @@ public final class MonitoredStore implements ObjectStore {
     static final class Attachment {
         private final ObjectStore store;
         private final ClassLoader loader;
+        private final CallFailures calls;
         private volatile boolean writable;
 
-        private Attachment(ObjectStore store, ClassLoader loader) {
+        private Attachment(ObjectStore store, ClassLoader loader, CallFailures calls) {
             this.store = store;
             this.loader = loader;
+            this.calls = calls;
         }
 
         void setWritable(boolean allowed) {
@@ -116,7 +119,12 @@ public final class MonitoredStore implements ObjectStore {
 
     /** Sends requests to a plugin's store until the result is closed or another one is attached. */
     public Registration attach(ObjectStore store, ClassLoader loader) {
-        var attached = new Attachment(store, loader);
+        return attach(store, loader, new CallFailures());
+    }
+
+    /** Like {@link #attach(ObjectStore, ClassLoader)}, and records the outcome of its calls. */
+    public Registration attach(ObjectStore store, ClassLoader loader, CallFailures calls) {
+        var attached = new Attachment(store, loader, calls);
         running.set(attached);
         return () -> running.compareAndSet(attached, null);
     }
@@ -219,7 +227,12 @@ public final class MonitoredStore implements ObjectStore {
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(now.loader);
         try {
-            return call.run(now.store);
+            T result = call.run(now.store);
+            now.calls.returned();
+            return result;
+        } catch (RuntimeException | LinkageError bug) {
+            now.calls.threw(bug);
+            throw bug;
         } finally {
             thread.setContextClassLoader(before);
         }

@@ -46,7 +46,7 @@ final class NatsHandler extends ChannelInboundHandlerAdapter implements Connecte
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
             LOG.error("Closing {} after an unexpected error", client, cause);
-            client.connection().reportInternalError();
+            client.connection().reportInternalError(cause);
         }
         client.closing(cause.toString());
         var _ = context.close();

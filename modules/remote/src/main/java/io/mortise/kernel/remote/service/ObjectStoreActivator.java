@@ -36,10 +36,20 @@ record ObjectStoreActivator(
             return _ -> {};
         }
         ObjectStore store = provider.open(new HostedContext(scope, environment));
-        Registration attached = target.attach(store, scope.loader());
+        Registration attached = target.attach(store, scope.loader(), scope.calls());
         return _ -> {
             attached.close();
             store.close();
         };
+    }
+
+    @Override
+    public PluginActivator.ActivePlugin startOnTrial(
+            PluginScope scope, ObjectStoreProvider provider) throws Exception {
+        if (!provider.name().equals(name)) {
+            return _ -> {};
+        }
+        ObjectStore store = provider.open(new HostedContext(scope, environment));
+        return _ -> store.close();
     }
 }

@@ -25,6 +25,7 @@ import io.mortise.spi.tiered.TierProvider;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -140,16 +141,25 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
     @Override
     public PluginActivator.ActivePlugin start(PluginScope scope, TierProvider provider)
             throws Exception {
-        DiskFileLayer cache = files.below("remote-cache").ownedBy(PluginResources.of(provider));
-        Tier tier =
-                provider.open(
-                        new HostedStorageContext(scope, environment, cache, cache.root()),
-                        access.store());
+        Tier tier = openTier(scope, provider);
         Registration attached = access.attach(tier);
         return _ -> {
             attached.close();
             tier.close();
         };
+    }
+
+    @Override
+    public PluginActivator.ActivePlugin startOnTrial(PluginScope scope, TierProvider provider)
+            throws IOException {
+        Tier tier = openTier(scope, provider);
+        return _ -> tier.close();
+    }
+
+    private Tier openTier(PluginScope scope, TierProvider provider) throws IOException {
+        DiskFileLayer cache = files.below("remote-cache").ownedBy(PluginResources.of(provider));
+        return provider.open(
+                new HostedStorageContext(scope, environment, cache, cache.root()), access.store());
     }
 
     @Override

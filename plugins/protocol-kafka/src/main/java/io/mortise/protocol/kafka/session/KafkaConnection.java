@@ -619,7 +619,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
                     "Unexpected error on the Kafka connection from {}; closing it",
                     connection.remote(),
                     cause);
-            connection.reportInternalError();
+            connection.reportInternalError(cause);
             ctx.close();
         }
     }

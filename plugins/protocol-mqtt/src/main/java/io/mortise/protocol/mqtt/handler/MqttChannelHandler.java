@@ -175,7 +175,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
             handlers.loop.counters().failures().add(1);
-            connection.connection().reportInternalError();
+            connection.connection().reportInternalError(cause);
             LOG.error(
                     "Closing the connection of {} after an unexpected exception",
                     connection,

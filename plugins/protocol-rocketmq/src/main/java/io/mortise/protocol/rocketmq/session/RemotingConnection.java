@@ -523,7 +523,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException) && !(cause.getCause() instanceof IOException)) {
             LOG.error("The RocketMQ connection of {} failed", address(), cause);
-            connection.reportInternalError();
+            connection.reportInternalError(cause);
         }
         disconnect(cause.toString());
     }

@@ -107,7 +107,9 @@ public final class AdminHttp implements AdminProvider, PassiveAdminProvider {
             connection
                     .channel()
                     .pipeline()
-                    .addLast(new ResourceHandler(kernel, callers, stages, streams, persistent));
+                    .addLast(
+                            new ResourceHandler(
+                                    connection, kernel, callers, stages, streams, persistent));
         }
 
         @Override

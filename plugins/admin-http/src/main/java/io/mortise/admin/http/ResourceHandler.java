@@ -12,10 +12,12 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
+import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -28,6 +30,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +49,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
 
+    private final Connection connection;
     private final KernelServices kernel;
     private final Administration administration;
     private final CallerResolver callers;
@@ -62,11 +66,13 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
      * @param persistent false to close the connection after its first response
      */
     ResourceHandler(
+            Connection connection,
             KernelServices kernel,
             CallerResolver callers,
             HttpPipeline.Stages<Caller> stages,
             ChannelGroup streams,
             boolean persistent) {
+        this.connection = connection;
         this.kernel = kernel;
         this.administration = kernel.administration();
         this.callers = callers;
@@ -275,10 +281,18 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug(
-                "Closing admin connection {} after an error: {}",
-                context.channel().remoteAddress(),
-                cause.toString());
+        if (cause instanceof IOException || cause instanceof CodecException) {
+            LOG.debug(
+                    "Closing admin connection {} after an error: {}",
+                    context.channel().remoteAddress(),
+                    cause.toString());
+        } else {
+            LOG.error(
+                    "Closing admin connection {} after an unexpected error",
+                    connection.remote(),
+                    cause);
+            connection.reportInternalError(cause);
+        }
         context.close();
     }
 }

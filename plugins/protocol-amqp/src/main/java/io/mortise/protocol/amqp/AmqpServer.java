@@ -148,6 +148,7 @@ final class AmqpServer
                 .pipeline()
                 .addLast(
                         new VersionSwitch(
+                                connection,
                                 header ->
                                         amqp10 && AmqpDetector.isAmqp10(header)
                                                 ? amqp10Loops

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp;
 
+import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -17,10 +18,12 @@ import java.util.function.Function;
 final class VersionSwitch extends ChannelInboundHandlerAdapter {
     private static final int HEADER_BYTES = 8;
 
+    private final Connection connection;
     private final Function<ByteBuf, ChannelHandler> handlerForHeader;
     private final ByteBuf header = Unpooled.buffer(HEADER_BYTES);
 
-    VersionSwitch(Function<ByteBuf, ChannelHandler> handlerForHeader) {
+    VersionSwitch(Connection connection, Function<ByteBuf, ChannelHandler> handlerForHeader) {
+        this.connection = connection;
         this.handlerForHeader = handlerForHeader;
     }
 
@@ -39,6 +42,7 @@ final class VersionSwitch extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
+            connection.reportInternalError(cause);
             context.fireExceptionCaught(cause);
         }
         context.close();

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -172,6 +173,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                             services.settings().maxMessageBytes() + ENVELOPE_BYTES,
                             services.broker().memory(),
                             services.traffic().sentBytes()::add,
+                            connection::reportInternalError,
                             this::begin);
         }
         if (message instanceof ByteBuf bytes) {
@@ -182,7 +184,12 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("The RocketMQ gRPC connection from {} failed", remote(), cause);
+        if (cause instanceof IOException || cause.getCause() instanceof IOException) {
+            LOG.debug("The RocketMQ gRPC connection from {} failed", remote(), cause);
+        } else {
+            LOG.error("The RocketMQ gRPC connection from {} failed", remote(), cause);
+            connection.reportInternalError(cause);
+        }
         ctx.close();
     }
 
@@ -213,7 +220,12 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                             call,
                             (admission, refusal) -> {
                                 unjudged--;
-                                serve(call, bytes, method, admission, refusal);
+                                try {
+                                    serve(call, bytes, method, admission, refusal);
+                                } catch (RuntimeException | LinkageError bug) {
+                                    // The login may have completed outside the pipeline.
+                                    connection.channel().pipeline().fireExceptionCaught(bug);
+                                }
                             });
                 }
             }
@@ -249,6 +261,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                     new Request(
                             call, bytes, session(admission.principal(), call.header(CLIENT_ID))));
         } catch (RuntimeException failure) {
+            if (StatusException.isUnexpected(failure)) {
+                connection.reportInternalError(failure);
+            }
             Status status = StatusException.statusOf(failure);
             call.send(Responses.status(status));
             if (call.path()

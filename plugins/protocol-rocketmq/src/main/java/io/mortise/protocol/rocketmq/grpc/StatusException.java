@@ -7,6 +7,7 @@ import io.mortise.protocol.rocketmq.grpc.wire.Code;
 import io.mortise.protocol.rocketmq.grpc.wire.MalformedMessageException;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 
 import java.util.concurrent.CompletionException;
@@ -40,6 +41,14 @@ final class StatusException extends RuntimeException {
                     new Status(Code.BAD_REQUEST, broken.getMessage());
             default -> statusOf(Refusals.of(cause));
         };
+    }
+
+    /** Returns true if an exception is a bug, and not the refusal of a request. */
+    static boolean isUnexpected(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return !(cause instanceof StatusException
+                || cause instanceof MalformedMessageException
+                || cause instanceof RefusedException);
     }
 
     static Status statusOf(Refusal refusal) {

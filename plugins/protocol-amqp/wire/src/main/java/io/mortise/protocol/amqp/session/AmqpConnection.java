@@ -528,6 +528,7 @@ public abstract class AmqpConnection extends OpenConnection {
         closing(cause.toString());
         if (!(cause instanceof IOException)) {
             loop.counters().failures().add(1);
+            connection().reportInternalError(cause);
             LOG.error("Closing {} after an unexpected error", this, cause);
         }
         connection().channel().close();

@@ -12,6 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -28,6 +29,8 @@ import io.netty.util.collection.IntObjectMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -57,6 +60,7 @@ public final class GrpcConnection {
     private final Channel channel;
     private final int mostRequestBytes;
     private final LongConsumer sentBytes;
+    private final Consumer<Throwable> internalErrors;
     private final MemoryBudget budget;
     private final Function<Call, CallListener> service;
     private final Http2ConnectionHandler http2;
@@ -158,6 +162,7 @@ public final class GrpcConnection {
      * must already be set up.
      *
      * @param sentBytes receives the size of each message that is sent
+     * @param internalErrors receives the exceptions that are caused by neither client nor network
      * @param service creates the listener for each new call
      */
     public GrpcConnection(
@@ -165,10 +170,12 @@ public final class GrpcConnection {
             int mostRequestBytes,
             MemoryBudget budget,
             LongConsumer sentBytes,
+            Consumer<Throwable> internalErrors,
             Function<Call, CallListener> service) {
         this.channel = channel;
         this.mostRequestBytes = mostRequestBytes;
         this.sentBytes = sentBytes;
+        this.internalErrors = internalErrors;
         this.budget = budget;
         this.service = service;
         this.http2 = new Builder().handler(new Frames());
@@ -269,6 +276,7 @@ public final class GrpcConnection {
             }
         } catch (RuntimeException bug) {
             LOG.error("The RocketMQ gRPC call {} failed", call.path(), bug);
+            internalErrors.accept(bug);
             call.finish(GrpcStatus.INTERNAL, "internal error; see the broker log for details");
         }
         if (streams.containsKey(id)) {
@@ -324,7 +332,7 @@ public final class GrpcConnection {
         }
     }
 
-    private static final class Builder
+    private final class Builder
             extends AbstractHttp2ConnectionHandlerBuilder<Http2ConnectionHandler, Builder> {
         Http2ConnectionHandler handler(Frames frames) {
             server(true);
@@ -346,6 +354,21 @@ public final class GrpcConnection {
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
             return new Http2ConnectionHandler(decoder, encoder, settings) {
+                @Override
+                public void onError(
+                        ChannelHandlerContext context, boolean outbound, Throwable cause) {
+                    if (!outbound
+                            && !(cause instanceof IOException)
+                            && Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null) {
+                        LOG.error(
+                                "The RocketMQ gRPC connection from {} failed",
+                                channel.remoteAddress(),
+                                cause);
+                        internalErrors.accept(cause);
+                    }
+                    super.onError(context, outbound, cause);
+                }
+
                 @Override
                 public void channelReadComplete(ChannelHandlerContext context) throws Exception {
                     if (context.channel().config().isAutoRead()) {

@@ -145,6 +145,7 @@ public final class QueueState {
     /** Marks the queue as ended and closes all consumers with the given reason. */
     public void end(Refusal reason) {
         ended = true;
+        unreadable = null; // It would keep a plugin's classes while anyone refers to this queue.
         if (dispatcher != null) {
             dispatcher.end(reason);
         }

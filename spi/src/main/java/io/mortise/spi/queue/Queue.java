@@ -95,6 +95,22 @@ public interface Queue {
     }
 
     /**
+     * Keeps each group of messages with one consumer. A message's group is the value that a {@link
+     * Selector} sees under the given identifier; a message without one belongs to no group. The
+     * first consumer that gets a message of a group also gets the later ones that it selects, until
+     * it has stopped consuming and has no unsettled message. While that consumer is full, the
+     * messages behind the group's next one wait too.
+     *
+     * <p>Call it before consumers are attached. It is not stored across a restart of the broker.
+     *
+     * @throws RefusedException with {@code UNSUPPORTED} for a {@link TopicQueue} or a queue that is
+     *     ordered by key
+     */
+    default void groupBy(String identifier) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue does not support groups");
+    }
+
+    /**
      * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead
      * keeps} them. Acknowledging a dead message removes it. A message that is released or rejected
      * stays dead and is delivered again.

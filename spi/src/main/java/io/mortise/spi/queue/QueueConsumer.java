@@ -137,6 +137,15 @@ public interface QueueConsumer {
     }
 
     /**
+     * Restarts the {@linkplain QueueOptions#acknowledgeWithinMillis acknowledgement timeout} of all
+     * unsettled messages whenever this consumer settles its oldest one. A client that works through
+     * a large prefetch then times out only if it stops, or if it leaves a message behind.
+     */
+    default void extendDeadlinesOnProgress() {
+        // default for a queue without deadlines
+    }
+
+    /**
      * Returns a stage that completes on the consumer's event loop once the consumer has been
      * offered all ready messages that it selects and has capacity for. That includes each message
      * whose publish or commit had completed before this call. The stage also completes if the

@@ -5,6 +5,9 @@ package io.mortise.tests.amqp10;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.Await;
+
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationRuntimeException;
 import jakarta.jms.JMSConsumer;
@@ -20,16 +23,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jms.annotation.EnableJms;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Expects the same of Artemis and Mortise for shared subscriptions, delays and transactions. */
+/** Expects the same of Artemis, and of Mortise with the setting {@code artemisQueues}. */
 @Tag("system")
 class ArtemisComparisonTest extends Amqp10Fixture {
     private static final long HOUR_MILLIS = 3_600_000;
 
     private ArtemisServer artemis;
+
+    @Override
+    EmbeddedBroker.Builder configure(EmbeddedBroker.Builder builder) {
+        return super.configure(builder).config(ArtemisQueuesTest.SETTING);
+    }
 
     @BeforeAll
     void startArtemis(@TempDir Path folder) throws Exception {
@@ -214,5 +227,104 @@ class ArtemisComparisonTest extends Amqp10Fixture {
         transacted.close();
 
         assertThat(drain(context, queue)).containsExactly("b");
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokers")
+    void aGroupStaysWithItsConsumerUntilThatCloses(int port) {
+        JMSContext context = connect(port, JMSContext.AUTO_ACKNOWLEDGE);
+        Queue queue = context.createQueue("accounts");
+        JMSConsumer first = context.createConsumer(queue);
+        JMSConsumer second = connect(port, JMSContext.AUTO_ACKNOWLEDGE).createConsumer(queue);
+        for (String text : List.of("a", "b", "c")) {
+            context.createProducer().setProperty("JMSXGroupID", "7").send(queue, text);
+        }
+
+        assertThat(next(first)).isEqualTo("a");
+        assertThat(drain(second)).isEmpty();
+        assertThat(next(first)).isEqualTo("b");
+        first.close();
+        assertThat(next(second)).isEqualTo("c");
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokers")
+    void higherPrioritiesComeFirst(int port) {
+        JMSContext context = connect(port, JMSContext.AUTO_ACKNOWLEDGE);
+        Queue queue = context.createQueue("tickets");
+        Topic topic = context.createTopic("alarms");
+        context.createSharedDurableConsumer(topic, "desk").close();
+        for (int priority : List.of(1, 9, 4)) {
+            context.createProducer()
+                    .setPriority(priority)
+                    .send(queue, "" + priority)
+                    .send(topic, "" + priority);
+        }
+
+        for (JMSConsumer consumer :
+                List.of(
+                        context.createConsumer(queue),
+                        context.createSharedDurableConsumer(topic, "desk"))) {
+            assertThat(List.of(next(consumer), next(consumer), next(consumer)))
+                    .containsExactly("9", "4", "1");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokers")
+    void aDelayedMessageReachesTheSubscriptionsThatExistWhenItIsSent(int port) {
+        JMSContext context = connect(port, JMSContext.AUTO_ACKNOWLEDGE);
+        JMSContext transacted = connect(port, JMSContext.SESSION_TRANSACTED);
+        Topic topic = context.createTopic("reminders");
+        JMSConsumer early = context.createConsumer(topic);
+        context.createProducer().setDeliveryDelay(1_000).send(topic, "plain");
+        transacted.createProducer().setDeliveryDelay(2_000).send(topic, "transacted");
+        transacted.commit();
+        JMSConsumer late = context.createConsumer(topic);
+
+        assertThat(List.of(next(early), next(early)))
+                .containsExactlyInAnyOrder("plain", "transacted");
+        send(context, topic, "later");
+        assertThat(next(late)).isEqualTo("later");
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokers")
+    void aFailingJmsListenerGetsAMessageOnceOrInATransactionTenTimes(int port) {
+        assertThat(attemptsOfFailingListener(port, false)).containsExactly("bad", "good");
+        assertThat(attemptsOfFailingListener(port, true)).hasSize(11).endsWith("bad", "good");
+    }
+
+    private List<String> attemptsOfFailingListener(int port, boolean transacted) {
+        JMSContext context = connect(port, JMSContext.AUTO_ACKNOWLEDGE);
+        send(context, context.createQueue("failing"), "bad", "good");
+        var containers = new DefaultJmsListenerContainerFactory();
+        containers.setConnectionFactory(new JmsConnectionFactory("amqp://127.0.0.1:" + port));
+        containers.setSessionTransacted(transacted);
+        containers.setErrorHandler(_ -> {});
+        try (var application = new AnnotationConfigApplicationContext()) {
+            application.registerBean(
+                    "jmsListenerContainerFactory",
+                    DefaultJmsListenerContainerFactory.class,
+                    () -> containers);
+            application.register(FailingListener.class);
+            application.refresh();
+            List<String> attempts = application.getBean(FailingListener.class).attempts;
+            Await.until("the good message", () -> attempts.contains("good"));
+            return attempts;
+        }
+    }
+
+    @EnableJms
+    static class FailingListener {
+        final List<String> attempts = new CopyOnWriteArrayList<>();
+
+        @JmsListener(destination = "failing")
+        public void onMessage(String text) {
+            attempts.add(text);
+            if (text.equals("bad")) {
+                throw new IllegalStateException("cannot be processed");
+            }
+        }
     }
 }

@@ -262,7 +262,6 @@ class FramesTest extends Amqp10Fixture {
                         sender(
                                 OTHER,
                                 new Coordinator().setCapabilities(TxnCapability.DISTRIBUTED_TXN)),
-                        receiver(OTHER, source).setReceiverSettleMode(ReceiverSettleMode.SECOND),
                         receiver(OTHER, source)
                                 .setUnsettled(
                                         Map.of(new Binary(new byte[1]), Accepted.getInstance())),
@@ -337,10 +336,35 @@ class FramesTest extends Amqp10Fixture {
     }
 
     @Test
-    void aConnectionWithoutSaslIsToldToUseIt() throws Exception {
-        WireClient client = closeLater(new WireClient(broker.port("amqp")));
-        client.bytes(WireClient.header(0));
-        assertThat(client.rest()).isEqualTo(WireClient.header(3));
+    void aConnectionWithoutSaslIsAnonymous() throws Exception {
+        declare("no-sasl", Map.of());
+        WireClient client =
+                closeLater(new WireClient(broker.port("amqp"))).openWithoutSasl(new Open());
+        client.attach(sender(OUT, new Target().setAddress("no-sasl")));
+        client.expect(Flow.class);
+        assertThat(client.publish(OUT, TEXT)).isInstanceOf(Accepted.class);
+    }
+
+    @Test
+    void aReceiverInTheSettleModeSecondIsToldWhenItsOutcomeIsDurable() throws Exception {
+        WireClient client = linked("second");
+        client.publish(OUT, TEXT);
+        Attach answer =
+                client.attach(
+                        receiver(OTHER, new Source().setAddress("second"))
+                                .setReceiverSettleMode(ReceiverSettleMode.SECOND));
+        assertThat(answer.getReceiverSettleMode()).isEqualTo(ReceiverSettleMode.SECOND);
+        client.send(client.credit(OTHER, 0, 1));
+        long id = client.expect(Transfer.class).getDeliveryId();
+
+        client.send(
+                new Disposition()
+                        .setRole(Role.RECEIVER)
+                        .setFirst(id)
+                        .setState(Accepted.getInstance()));
+
+        assertThat(client.expect(Disposition.class).getSettled()).isTrue();
+        assertThat(channel.messageCount("second")).isZero();
     }
 
     @Test

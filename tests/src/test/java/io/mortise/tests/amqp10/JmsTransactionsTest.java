@@ -98,6 +98,41 @@ class JmsTransactionsTest extends Amqp10Fixture {
     }
 
     @Test
+    void aReplyToARequesterThatIsGoneDoesNotFailTheCommit() throws Exception {
+        JMSContext service = transacted();
+        Queue requests = service.createQueue("quotes");
+        try (JMSContext requester = factory().createContext()) {
+            requester
+                    .createProducer()
+                    .setJMSReplyTo(requester.createTemporaryQueue())
+                    .send(requests, "price?");
+        }
+        JMSConsumer consumer = service.createConsumer(requests);
+
+        send(service, consumer.receive(WAIT_MILLIS).getJMSReplyTo(), "3 EUR");
+        service.commit();
+
+        assertThat(drain(consumer)).isEmpty();
+    }
+
+    @Test
+    void aRollbackRereadsAStream() throws Exception {
+        Queue stream = declare("audit", Map.of("x-queue-type", "stream"));
+        JMSContext context = transacted();
+        JMSConsumer consumer = context.createConsumer(stream);
+        assertThat(drain(consumer)).isEmpty();
+        send(jms(), stream, "a", "b", "c");
+        assertThat(consumer.receiveBody(String.class, WAIT_MILLIS)).isEqualTo("a");
+        context.commit();
+        assertThat(consumer.receiveBody(String.class, WAIT_MILLIS)).isEqualTo("b");
+
+        context.rollback();
+
+        assertThat(consumer.receive(WAIT_MILLIS).getJMSRedelivered()).isTrue();
+        assertThat(drain(consumer)).containsExactly("c");
+    }
+
+    @Test
     void aTransactionOverItsLimitIsRolledBack() throws Exception {
         JMSContext context = transacted();
         Queue queue = context.createQueue("huge");

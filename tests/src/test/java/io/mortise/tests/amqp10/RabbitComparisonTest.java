@@ -264,7 +264,7 @@ class RabbitComparisonTest extends Amqp10Fixture {
                                         .consume(link -> link.setMaxMessageSize(500))
                                         .take(),
                         "amqp:link:message-size-exceeded"),
-                same(
+                documented(
                         "the settle mode second",
                         it ->
                                 it.fill("a")
@@ -272,8 +272,7 @@ class RabbitComparisonTest extends Amqp10Fixture {
                                                 link ->
                                                         link.setReceiverSettleMode(
                                                                 ReceiverSettleMode.SECOND))
-                                        .take(),
-                        "amqp:not-implemented"),
+                                        .take()),
                 documented(
                         "a transaction",
                         it ->

@@ -65,6 +65,19 @@ final class WireClient implements AutoCloseable {
                 sasl.newEncoderState(),
                 new SaslInit().setMechanism(Symbol.valueOf("ANONYMOUS")));
         frame(1, ProtonBufferUtils.toByteArray(init));
+        sendOpen(open);
+        assertThat(in.readNBytes(8)).isEqualTo(header(3));
+        readFrame();
+        readFrame();
+        return awaitOpen();
+    }
+
+    WireClient openWithoutSasl(Open open) throws IOException {
+        sendOpen(open);
+        return awaitOpen();
+    }
+
+    private void sendOpen(Open open) throws IOException {
         bytes(header(0));
         send(open.setContainerId("wire"));
         send(
@@ -72,9 +85,9 @@ final class WireClient implements AutoCloseable {
                         .setNextOutgoingId(Integer.toUnsignedLong(nextId))
                         .setIncomingWindow(window)
                         .setOutgoingWindow(window));
-        assertThat(in.readNBytes(8)).isEqualTo(header(3));
-        readFrame();
-        readFrame();
+    }
+
+    private WireClient awaitOpen() throws IOException {
         assertThat(in.readNBytes(8)).isEqualTo(header(0));
         expect(Open.class);
         nextIncomingId = (int) expect(Begin.class).getNextOutgoingId();

@@ -44,6 +44,11 @@ public final class CompiledSelector {
         }
     }
 
+    /** Returns the value that an identifier has in a borrowed message, or null. */
+    public static @Nullable Object valueOf(String identifier, StoredMessage message) {
+        return new MessageValues(message).get(identifier);
+    }
+
     /** Returns true if the condition is TRUE for these headers, and false if FALSE or UNKNOWN. */
     public boolean selects(List<Header> headers) {
         return condition.truth(name -> MessageValues.text(headers, name)) == Truth.TRUE;

@@ -219,6 +219,16 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     @Override
+    public void groupBy(String identifier) {
+        if (!state().isFifo()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "a queue that is ordered by key, or reads a whole topic, has no groups");
+        }
+        state().groupBy(identifier);
+    }
+
+    @Override
     public QueueConsumer consumeSelected(
             ConsumerSpec consumer,
             QueueListener listener,

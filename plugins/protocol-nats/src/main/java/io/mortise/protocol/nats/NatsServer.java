@@ -17,6 +17,7 @@ import io.mortise.spi.protocol.TopicNaming;
 
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The running protocol, and the services that its connections share. Thread-safe. */
 final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
@@ -26,6 +27,7 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
     private final ProtocolContext context;
     private final NatsSettings settings;
     private final GroupDepartures departures;
+    private final AtomicLong lastClientId = new AtomicLong();
     private final ServedLoops<NatsLoop> loops;
 
     NatsServer(ProtocolContext context) {
@@ -73,12 +75,18 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
 
     /** Always asks for a login, because some clients would otherwise omit their credentials. */
     private byte[] info(boolean tls) {
-        return """
+        return
+"""
         INFO {"server_id":"%s","server_name":"mortise","version":"%s","proto":1,\
-        "headers":true,"auth_required":true,"tls_required":%s,"max_payload":%s}\r
-        """
+        "headers":true,"auth_required":true,"tls_required":%s,"max_payload":%s,\
+"client_id":%s}\r
+"""
                 .formatted(
-                        broker().clusterId(), COMPATIBLE_VERSION, tls, settings.maxPayloadBytes())
+                        broker().clusterId(),
+                        COMPATIBLE_VERSION,
+                        tls,
+                        settings.maxPayloadBytes(),
+                        lastClientId.incrementAndGet())
                 .getBytes(US_ASCII);
     }
 

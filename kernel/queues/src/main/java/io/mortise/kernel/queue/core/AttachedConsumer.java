@@ -23,7 +23,8 @@ import java.util.function.Predicate;
  * The queue-side state of one consumer, as used by the {@link Dispatcher}. Confined to the queue's
  * executor ({@code QueueExecutor}).
  */
-public final class AttachedConsumer extends Attachment implements ConsumerCommands.Visitor, Timed {
+public final class AttachedConsumer extends Attachment
+        implements ConsumerCommands.Visitor, Timed, MessageGroups.Member {
     /** The maximum number of messages sent to a consumer's event loop but not yet accepted. */
     private static final int MAX_UNDER_WAY = 512;
 
@@ -59,6 +60,10 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     private long renewMillis;
 
     private long leaseToken;
+
+    /** The time at which the oldest message with a deadline was last settled. */
+    private long progressMillis = Long.MIN_VALUE;
+
     private long bytesUnderWay;
     private long lastTag;
     private long takenTag;
@@ -196,7 +201,7 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
         return takenTag < lastTag;
     }
 
-    /** Called if the next message waits for another consumer, and this one may not read it. */
+    /** Called if the next message waits for another consumer, and this one cannot take it. */
     void obstruct() {
         answer(null);
         if (!obstructed) {
@@ -298,6 +303,11 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     }
 
     private MessageSource settle(int at) {
+        if (unsettled.timer(at) != TimerWheel.NONE
+                && end.extendsDeadlines()
+                && at == unsettled.oldest()) {
+            progressMillis = queue.executor().durations().nowMillis();
+        }
         disarm(at);
         return unsettled.remove(at);
     }
@@ -384,6 +394,12 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     public void due(long tag) {
         int at = unsettled.find(tag);
         unsettled.setTimer(at, TimerWheel.NONE);
+        long nowMillis = queue.executor().durations().nowMillis();
+        long timeoutMillis = queue.options().acknowledgeWithinMillis();
+        if (progressMillis > nowMillis - timeoutMillis) {
+            arm(at, timeoutMillis - (nowMillis - progressMillis));
+            return;
+        }
         comeBack(at, ReturnReason.RELEASED);
         end.execute(() -> end.overdue(tag));
         resumeDispatch();
@@ -482,6 +498,27 @@ public final class AttachedConsumer extends Attachment implements ConsumerComman
     /** Returns true if this is a push consumer, which receives messages without requesting each. */
     boolean counted() {
         return !cancelled && spec().prefetch() > 0;
+    }
+
+    /** Returns false for a message that this consumer's selector or exclusions pass. */
+    boolean selects(MessageSource source, RecordView record) {
+        return selection == null || selection.selects(source, record);
+    }
+
+    @Override
+    public boolean keepsGroups() {
+        return !closed
+                && (unsettled.size() > 0 || (counted() && dispatcher().consumers().isTurnOf(this)));
+    }
+
+    @Override
+    public long lastTag() {
+        return lastTag;
+    }
+
+    @Override
+    public boolean isUnsettled(long tag) {
+        return unsettled.find(tag) >= 0;
     }
 
     DeliveryMemory newDeliveryMemory() {

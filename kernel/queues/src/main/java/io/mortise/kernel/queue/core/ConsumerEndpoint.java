@@ -39,6 +39,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
 
     private final ConsumerSpec spec;
     private final QueueListener listener;
+    private volatile boolean extendsDeadlines;
     private final ConsumerCommands commands = new ConsumerCommands();
 
     private final ConcurrentLinkedQueue<Reservation> reservations = new ConcurrentLinkedQueue<>();
@@ -313,6 +314,16 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     @Override
     public void fail(long settled) {
         settle(ConsumerCommands.Kind.FAIL, settled);
+    }
+
+    @Override
+    public void extendDeadlinesOnProgress() {
+        extendsDeadlines = true;
+    }
+
+    /** May be called by any thread. */
+    boolean extendsDeadlines() {
+        return extendsDeadlines;
     }
 
     @Override

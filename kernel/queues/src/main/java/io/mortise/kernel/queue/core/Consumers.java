@@ -21,7 +21,8 @@ import java.util.TreeMap;
 /**
  * Selects the consumer for a queue's next message: round robin among the highest-priority consumers
  * that have capacity, the single active consumer until it leaves, or the consumer with the highest
- * {@link Affinity}. Confined to the queue's executor ({@code QueueExecutor}).
+ * {@link Affinity}. A message of a {@linkplain MessageGroups group} goes to the group's holder.
+ * Confined to the queue's executor ({@code QueueExecutor}).
  */
 public final class Consumers {
     private boolean single;
@@ -33,6 +34,9 @@ public final class Consumers {
             new TreeMap<>(Comparator.reverseOrder());
 
     private final List<AttachedConsumer> touched = new ArrayList<>(0);
+
+    /** Null until the first message of a group is delivered. */
+    private @Nullable MessageGroups<AttachedConsumer> groups;
 
     /** Null until the first large message. */
     private @Nullable DeliveryMemory memory;
@@ -180,6 +184,9 @@ public final class Consumers {
         if (all.isEmpty()) {
             releaseMemory();
         }
+        if (groups != null && consumer.lastTag() > 0) {
+            groups.release(consumer);
+        }
         if (consumer.listed) {
             // A stale entry would retain its plugin's classes until the next message.
             free.get(consumer.spec().priority()).remove(consumer);
@@ -248,12 +255,23 @@ public final class Consumers {
             AttachedConsumer chosen = choose(affinity.key(record), record);
             return chosen != null && mayGet(chosen) && give(chosen, source, record);
         }
+        MessageGroups.Group group = source.isActive() ? source.queue().groupOf(record) : null;
+        AttachedConsumer holder = holder(group, source, record);
+        if (holder != null) {
+            if (!mayGet(holder)) {
+                all.stream()
+                        .filter(it -> it.selection() == null && mayGet(it))
+                        .forEach(AttachedConsumer::obstruct);
+                return false;
+            }
+            return selects(holder, source, record) && give(holder, source, record, group);
+        }
         for (ArrayDeque<AttachedConsumer> equals : free.values()) {
             for (int i = equals.size(); i > 0; i--) {
                 AttachedConsumer next = equals.remove();
                 boolean room = mayGet(next);
                 boolean gets = room && selects(next, source, record) && next.accepts(record);
-                if (gets && !give(next, source, record)) {
+                if (gets && !give(next, source, record, group)) {
                     equals.addFirst(next);
                     return false;
                 }
@@ -267,6 +285,14 @@ public final class Consumers {
             }
         }
         return false;
+    }
+
+    /** Returns the consumer that must get a message because of its group, or null. */
+    @Nullable AttachedConsumer holder(
+            MessageGroups.@Nullable Group group, MessageSource source, RecordView record) {
+        return group == null || groups == null
+                ? null
+                : groups.holder(group, it -> it.selects(source, record) && it.accepts(record));
     }
 
     /**
@@ -315,6 +341,20 @@ public final class Consumers {
         }
         counters.delivered.add(1);
         return true;
+    }
+
+    /** Like the other {@code give}, and makes the consumer a holder of the message's group. */
+    boolean give(
+            AttachedConsumer consumer,
+            MessageSource source,
+            RecordView record,
+            MessageGroups.@Nullable Group group) {
+        boolean given = give(consumer, source, record);
+        if (given && group != null) {
+            groups = groups == null ? new MessageGroups<>() : groups;
+            groups.delivered(group, consumer);
+        }
+        return given;
     }
 
     private void releaseMemory() {
@@ -400,6 +440,7 @@ public final class Consumers {
     void end(Refusal reason) {
         List.copyOf(all).forEach(each -> each.end(reason));
         releaseMemory();
+        groups = null;
         all.clear();
         free.clear();
         touched.clear();

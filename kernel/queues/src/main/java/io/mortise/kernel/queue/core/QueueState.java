@@ -15,6 +15,7 @@ import io.mortise.kernel.queue.executor.QueueStateWriter;
 import io.mortise.kernel.queue.offset.OffsetTable;
 import io.mortise.kernel.queue.store.QueueEvents;
 import io.mortise.kernel.queue.store.StoredQueue;
+import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
@@ -85,6 +86,9 @@ public final class QueueState {
 
     /** Null unless the queue drops unreadable messages. */
     private volatile @Nullable UnreadableMessages unreadable;
+
+    /** Null unless the queue keeps groups of messages with one consumer each. */
+    private volatile @Nullable String groupIdentifier;
 
     public QueueState(
             Owner owner,
@@ -401,6 +405,18 @@ public final class QueueState {
     /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. May be called by any thread. */
     public void dropUnreadable(Predicate<StoredMessage> readable) {
         unreadable = new UnreadableMessages(owner().toString(), counters().denied, readable);
+    }
+
+    /** See {@link io.mortise.spi.queue.Queue#groupBy}. May be called by any thread. */
+    public void groupBy(String identifier) {
+        groupIdentifier = identifier;
+    }
+
+    /** Returns the group of a message, or null if it has none or the queue has no groups. */
+    MessageGroups.@Nullable Group groupOf(RecordView record) {
+        String identifier = groupIdentifier;
+        Object name = identifier == null ? null : CompiledSelector.valueOf(identifier, record);
+        return name == null ? null : new MessageGroups.Group(name.toString().hashCode());
     }
 
     /** Returns true, and counts the message, if the caller must drop it as unreadable. */

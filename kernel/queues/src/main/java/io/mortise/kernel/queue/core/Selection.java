@@ -150,7 +150,17 @@ final class Selection implements Scan.Receiver, AttachedConsumer.SelectorGroup {
         if (next == null) {
             return queue.dispatcher().dropIfUnreadable(line, record) || passIfUnreadable(record);
         }
-        if (!consumers().give(next, source, record)) {
+        MessageGroups.Group group = queue.groupOf(record);
+        AttachedConsumer holder = consumers().holder(group, source, record);
+        if (holder != null) {
+            // Passing the message would let a later one of its group overtake it.
+            if (!members.contains(holder) || !consumers().mayGet(holder)) {
+                members.stream().filter(consumers()::mayGet).forEach(AttachedConsumer::obstruct);
+                return false;
+            }
+            next = holder;
+        }
+        if (!consumers().give(next, source, record, group)) {
             return false;
         }
         source.delivered(line, record);

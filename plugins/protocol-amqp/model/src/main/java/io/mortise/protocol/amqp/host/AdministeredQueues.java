@@ -44,6 +44,9 @@ public final class AdministeredQueues implements ProtocolQueues {
         }
         details.put("exclusive", queue.owner() == null ? "no" : "yes");
         details.put("auto-delete", queue.autoDelete() ? "yes" : "no");
+        if (queue.isArtemis()) {
+            details.put("defaults", "Artemis");
+        }
         DeadLetterTarget target = queue.settings().deadLetters();
         if (target != null) {
             details.put(

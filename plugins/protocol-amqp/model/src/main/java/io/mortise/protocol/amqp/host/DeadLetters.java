@@ -314,7 +314,7 @@ final class DeadLetters {
         private boolean closed;
         private boolean waiting;
 
-        /** True while the next letter waits for the copy mark of its topic. */
+        /** True while the next letter waits for the copy mark of its topic, or for its queue. */
         private boolean marking;
 
         private boolean warned;
@@ -344,7 +344,8 @@ final class DeadLetters {
 
         @Override
         public boolean deliver(QueueDelivery delivery) {
-            DeadLetterTarget target = queue.settings().deadLetters();
+            QueueSettings settings = queue.settings();
+            DeadLetterTarget target = settings.deadLetters();
             if (marking || !publisher.takes()) {
                 waiting = true;
                 return false;
@@ -355,13 +356,25 @@ final class DeadLetters {
                 publisher.lane().execute(() -> acknowledge(tag));
                 return true;
             }
+            DeathReason reason = Objects.requireNonNull(delivery.death());
+            if (settings.parks()) {
+                if (reason == DeathReason.EXPIRED || reason == DeathReason.OVERFLOW) {
+                    host.warnings().notParked(queue.name());
+                    publisher.lane().execute(() -> acknowledge(tag));
+                    return true;
+                }
+                String parking = Objects.requireNonNull(target.routingKey());
+                if (host.queue(parking) == null) {
+                    pauseUntil(declareParking(parking));
+                    return false;
+                }
+            }
             if (!warned && delivery.stored().timestampMillis() < startMillis) {
                 warned = true;
                 host.warnings().deadLetterRepeated(queue.name());
             }
             long now = clock.wallMillis();
             mapping.load(delivery.stored());
-            DeathReason reason = Objects.requireNonNull(delivery.death());
             if (reason == DeathReason.EXPIRED) {
                 warnOfMixedExpirations();
             }
@@ -385,6 +398,17 @@ final class DeadLetters {
                 pauseUntil(mark);
             }
             return mark == null;
+        }
+
+        private CompletionStage<?> declareParking(String name) {
+            var wanted = new DeclaredQueue.Request(name, true, false, null, FieldTable.EMPTY);
+            return host.declare(wanted, publisher.lane())
+                    .whenComplete(
+                            (_, failure) -> {
+                                if (failure != null) {
+                                    host.warnings().cannotPark(queue.name());
+                                }
+                            });
         }
 
         private void pauseUntil(CompletionStage<?> mark) {

@@ -42,9 +42,13 @@ public final class DeclaredQueue {
     private static final String AUTO_DELETE = "amqp.auto-delete";
     private static final String AUTHOR = "amqp.author";
 
+    /** An attribute and not an argument, which a redeclaration would have to repeat. */
+    private static final String ARTEMIS = "amqp.artemis";
+
     private final Queue queue;
     private final @Nullable RouteAuthor author;
     private final boolean autoDelete;
+    private final boolean artemis;
     private final @Nullable Object owner;
     private final FieldTable arguments;
     private final Clock clock;
@@ -54,6 +58,9 @@ public final class DeclaredQueue {
 
     /** Created on the first delivery to a consumer. */
     private volatile @Nullable Flow flow;
+
+    /** The time of the declaration, or 0 if that was before the plugin's start. */
+    private final long createdMillis;
 
     private volatile QueueSettings settings;
     private volatile long usedNanos;
@@ -66,8 +73,14 @@ public final class DeclaredQueue {
             @Nullable Object owner,
             FieldTable arguments,
             QueueSettings settings,
+            long createdMillis,
             Clock clock) {
         this.queue = queue;
+        this.createdMillis = createdMillis;
+        this.artemis = isArtemis(queue);
+        if (artemis) {
+            queue.groupBy(ArtemisQueues.GROUP);
+        }
         String storedAuthor = queue.spec().attributes().get(AUTHOR);
         this.author = storedAuthor == null ? null : RouteAuthor.of(storedAuthor);
         this.autoDelete = autoDelete;
@@ -82,20 +95,30 @@ public final class DeclaredQueue {
      * A client's queue declaration.
      *
      * @param owner the connection that owns an exclusive queue, or null
+     * @param artemis whether a new queue gets the defaults of {@link ArtemisQueues}
      */
     public record Request(
             String name,
             boolean durable,
             boolean autoDelete,
             @Nullable Object owner,
-            FieldTable arguments) {
+            FieldTable arguments,
+            boolean artemis) {
+        public Request(
+                String name,
+                boolean durable,
+                boolean autoDelete,
+                @Nullable Object owner,
+                FieldTable arguments) {
+            this(name, durable, autoDelete, owner, arguments, false);
+        }
 
         /** Returns this declaration with the virtual host's default queue type, if that applies. */
         public Request typed(HostMetadata host) {
             FieldTable typed = host.typed(this);
             return typed.equals(arguments)
                     ? this
-                    : new Request(name, durable, autoDelete, owner, typed);
+                    : new Request(name, durable, autoDelete, owner, typed, artemis);
         }
 
         QueueSpec spec(TenantId tenant, QueueSettings settings, @Nullable RouteAuthor author) {
@@ -112,6 +135,9 @@ public final class DeclaredQueue {
             if (autoDelete) {
                 attributes.put(AUTO_DELETE, "true");
             }
+            if (artemis) {
+                attributes.put(ARTEMIS, "true");
+            }
             boolean lasting = durable && owner == null;
             return new QueueSpec(
                     tenant, brokersName(name), lasting, settings.options(), attributes);
@@ -121,7 +147,13 @@ public final class DeclaredQueue {
     /** Wraps a queue that was just declared. */
     static DeclaredQueue of(Request wanted, Queue queue, QueueSettings settings, Clock clock) {
         return new DeclaredQueue(
-                queue, wanted.autoDelete(), wanted.owner(), wanted.arguments(), settings, clock);
+                queue,
+                wanted.autoDelete(),
+                wanted.owner(),
+                wanted.arguments(),
+                settings,
+                clock.wallMillis(),
+                clock);
     }
 
     /** Wraps an existing queue, declared before this start or by another protocol. */
@@ -135,7 +167,12 @@ public final class DeclaredQueue {
                 null,
                 arguments,
                 settings.apply(name, arguments),
+                0,
                 clock);
+    }
+
+    static boolean isArtemis(Queue queue) {
+        return queue.spec().attributes().containsKey(ARTEMIS);
     }
 
     /** Returns the arguments with which a queue was declared. */
@@ -206,6 +243,19 @@ public final class DeclaredQueue {
 
     public FieldTable arguments() {
         return arguments;
+    }
+
+    /** Returns true if the queue has the defaults of {@link ArtemisQueues}. */
+    public boolean isArtemis() {
+        return artemis;
+    }
+
+    /**
+     * Returns true if the queue was certainly declared after a wall-clock time. That is unknown for
+     * a queue from before the plugin's start, whose clock may have been another node's.
+     */
+    public boolean wasCreatedAfter(long wallMillis) {
+        return createdMillis > wallMillis;
     }
 
     /** Returns true for a quorum queue, which counts requeues and reports them to consumers. */

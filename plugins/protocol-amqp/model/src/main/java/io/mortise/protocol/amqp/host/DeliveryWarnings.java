@@ -26,6 +26,10 @@ public final class DeliveryWarnings {
     private static final int MAX_SUBJECTS = 100;
     private static final int RABBITMQ_DEFAULT_PRIORITY = 4;
 
+    private static final String ARTEMIS_ADVICE =
+            " Switch on the setting artemisQueues of protocol-amqp, and let JMS create the queue"
+                    + " anew";
+
     private final String host;
     private final Map<String, Set<String>> subjectsByMessage = new ConcurrentHashMap<>();
     private final AtomicBoolean warnedOfDeliveryLimit = new AtomicBoolean();
@@ -72,6 +76,56 @@ public final class DeliveryWarnings {
                             + " none, set x-overflow to reject-publish",
                     queue);
         }
+    }
+
+    /** Called for a message that AMQP 1.0 consumers keep returning to a queue without a limit. */
+    public void keepsReturning(String queue) {
+        warn(
+                "A message of queue '{}' in vhost '{}' has returned 100 times, and may block the"
+                        + " later ones, because the queue has no delivery limit."
+                        + ARTEMIS_ADVICE,
+                queue);
+    }
+
+    /** Called for a message with a group id that is routed to a queue without groups. */
+    public void groupIgnored(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' ignores JMSXGroupID, so several consumers can process one"
+                        + " group out of order."
+                        + ARTEMIS_ADVICE,
+                queue);
+    }
+
+    /** Called when an AMQP 1.0 consumer joins a queue to which a policy does not apply. */
+    public void policyIgnored(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' ignores a whole policy, because classic queues have no"
+                        + " delivery-limit."
+                        + ARTEMIS_ADVICE,
+                queue);
+    }
+
+    /** Called for a delayed message that a transaction sends to a JMS topic. */
+    public void delayedInTransaction(String topic) {
+        warn(
+                "Delayed messages that a transaction sends to the JMS topic '{}' in vhost '{}'"
+                        + " reach only its subscriptions and bound queues. Send them outside a"
+                        + " transaction if MQTT or Kafka clients need them",
+                topic);
+    }
+
+    void notParked(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' drops messages that have expired or exceed its length"
+                        + " limit. To keep them, give it a dead letter exchange",
+                queue);
+    }
+
+    void cannotPark(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' keeps its dead letters, because its dead letter queue"
+                        + " cannot be created. Check the limit of queues",
+                queue);
     }
 
     void mixedExpirations(String queue) {

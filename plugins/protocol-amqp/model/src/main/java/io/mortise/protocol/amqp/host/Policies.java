@@ -220,20 +220,30 @@ public final class Policies {
 
     /** Returns the policies that apply to a queue. */
     public Effective ofQueue(DeclaredQueue queue) {
-        return ofQueue(queue.name(), queue.type());
+        return ofQueue(queue.name(), queue.type(), queue.isArtemis());
     }
 
     /**
      * Returns the policies that apply to a queue name, whether or not the queue exists.
      *
      * @param type as returned by {@link DeclaredQueue#type}
+     * @param artemis see {@link DeclaredQueue#isArtemis}
      */
-    Effective ofQueue(String queue, Policy.Target type) {
+    Effective ofQueue(String queue, Policy.Target type, boolean artemis) {
         return effective(
                 queue,
                 it ->
                         it.target().isQueue(type)
-                                && PolicyKeys.areForQueue(type, it.definition().keySet()));
+                                && PolicyKeys.areForQueue(type, artemis, it.definition().keySet()));
+    }
+
+    /** Returns true if a policy would apply to a queue if that supported a delivery limit. */
+    public boolean ignoresDeliveryLimit(DeclaredQueue queue) {
+        return !queue.isArtemis()
+                && queue.type() == Policy.Target.CLASSIC_QUEUES
+                && ofQueue(queue.name(), queue.type(), true)
+                        .definition()
+                        .containsKey(PolicyKeys.DELIVERY_LIMIT);
     }
 
     /**
@@ -241,8 +251,8 @@ public final class Policies {
      * amq.topic}. The dead letters then keep their own keys, for which the queue's creator was
      * checked.
      */
-    Effective effectiveFor(String queue, FieldTable arguments) {
-        Effective effective = ofQueue(queue, DeclaredQueue.type(arguments));
+    Effective effectiveFor(String queue, FieldTable arguments, boolean artemis) {
+        Effective effective = ofQueue(queue, DeclaredQueue.type(arguments), artemis);
         Policy policy = effective.policy();
         if (policy == null
                 || !policy.keyRestricted()

@@ -26,7 +26,7 @@ final class PolicyKeys {
                     "max-in-memory-length",
                     "max-in-memory-bytes");
 
-    private static final String DELIVERY_LIMIT = "delivery-limit";
+    static final String DELIVERY_LIMIT = "delivery-limit";
     private static final String RETRY_TYPE = "delayed-retry-type";
     private static final String RETRY_MIN = "delayed-retry-min";
     private static final String RETRY_MAX = "delayed-retry-max";
@@ -203,10 +203,18 @@ final class PolicyKeys {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns true if queues of the type support all the keys. */
-    static boolean areForQueue(Target type, Set<String> keys) {
+    /**
+     * Returns true if queues of the type support all the keys.
+     *
+     * @param artemis whether the queue has a delivery limit although it may be classic
+     */
+    static boolean areForQueue(Target type, boolean artemis, Set<String> keys) {
         Set<String> foreign = FOREIGN.getOrDefault(type, Set.of());
-        return keys.stream().noneMatch(foreign::contains)
+        return keys.stream()
+                        .noneMatch(
+                                it ->
+                                        foreign.contains(it)
+                                                && !(artemis && it.equals(DELIVERY_LIMIT)))
                 && (type == Target.CLASSIC_QUEUES || withoutEffect(keys).isEmpty());
     }
 

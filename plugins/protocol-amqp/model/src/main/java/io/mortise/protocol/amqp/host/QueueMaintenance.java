@@ -101,17 +101,21 @@ final class QueueMaintenance implements InternalPublisher.Events {
     }
 
     /** Returns the effective settings for a queue with this name and these arguments. */
-    QueueSettings settings(String name, FieldTable arguments) {
+    QueueSettings settings(String name, FieldTable arguments, boolean artemis) {
         QueueSettings settings;
         if (StreamArguments.isStream(arguments)) {
             settings =
                     QueueSettings.of(
                             FieldTable.EMPTY, Map.of()); // a stream's limits apply to its log
         } else {
-            Policies.Effective effective = host.policies().effectiveFor(name, arguments);
+            Policies.Effective effective = host.policies().effectiveFor(name, arguments, artemis);
             Map<String, Object> policies = effective.definition();
-            settings = QueueSettings.of(arguments, policies, effective.policy());
-            host.warnings().configured(name, arguments, policies, settings.options());
+            settings =
+                    QueueSettings.of(
+                            arguments, policies, effective.policy(), artemis ? name : null);
+            if (!artemis) {
+                host.warnings().configured(name, arguments, policies, settings.options());
+            }
         }
         QueueSettings known = last;
         if (settings.equals(known)) {
@@ -123,7 +127,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
 
     /** Returns the merged policy definition for a queue with this name and these arguments. */
     Map<String, Object> policies(String name, FieldTable arguments) {
-        return host.policies().effectiveFor(name, arguments).definition();
+        return host.policies().effectiveFor(name, arguments, false).definition();
     }
 
     /** Starts maintaining a queue. */
@@ -179,7 +183,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                 changes.add(changeLog(queue).toCompletableFuture());
                 continue;
             }
-            QueueSettings settings = settings(queue.name(), queue.arguments());
+            QueueSettings settings = settings(queue.name(), queue.arguments(), queue.isArtemis());
             if (!settings.equals(queue.settings())) {
                 queue.updateSettings(settings);
                 changes.add(change(queue).toCompletableFuture());

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 import io.mortise.spi.queue.QueueOptions.RetryDelay;
@@ -19,12 +20,15 @@ import java.util.Map;
  * @param expiresMillis the idle time after which the queue is deleted, or -1 for never
  * @param deadLetters the target for dead letters, or null if there is none
  * @param refusedAreDead whether messages that the full queue refuses are dead-lettered too
+ * @param parks whether the target is the queue's {@linkplain ArtemisQueues#deadLetterQueue own dead
+ *     letter queue}, which is created when it is needed
  */
 public record QueueSettings(
         QueueOptions options,
         long expiresMillis,
         @Nullable DeadLetterTarget deadLetters,
-        boolean refusedAreDead) {
+        boolean refusedAreDead,
+        boolean parks) {
     private static final int QUORUM_DELIVERY_LIMIT = 20;
     private static final int QUORUM_PRIORITY = 31;
     private static final long QUORUM_CONSUMER_TIMEOUT_MILLIS = 1_800_000;
@@ -50,13 +54,21 @@ public record QueueSettings(
      * @param policies the merged definition from {@link Policies}
      */
     static QueueSettings of(FieldTable arguments, Map<String, Object> policies) {
-        return of(arguments, policies, null);
+        return of(arguments, policies, null, null);
     }
 
-    /** Like {@link #of(FieldTable, Map)}, with the user policy that is part of the definition. */
+    /**
+     * Like {@link #of(FieldTable, Map)}.
+     *
+     * @param policy the user policy that is part of the definition
+     * @param artemisQueue the queue's name if it has the defaults of {@link ArtemisQueues}, or null
+     */
     static QueueSettings of(
-            FieldTable arguments, Map<String, Object> policies, @Nullable Policy policy) {
-        return new Sources(arguments, policies, policy).settings();
+            FieldTable arguments,
+            Map<String, Object> policies,
+            @Nullable Policy policy,
+            @Nullable String artemisQueue) {
+        return new Sources(arguments, policies, policy, artemisQueue).settings();
     }
 
     /** Returns true if publishing to the queue may create a dead letter immediately. */
@@ -75,7 +87,10 @@ public record QueueSettings(
 
     /** The two sources of settings. Each setting has its own rule of precedence. */
     private record Sources(
-            FieldTable arguments, Map<String, Object> policies, @Nullable Policy policy) {
+            FieldTable arguments,
+            Map<String, Object> policies,
+            @Nullable Policy policy,
+            @Nullable String artemisQueue) {
         QueueSettings settings() {
             boolean quorum = isQuorum(arguments);
             String overflow = quorum ? policyFirst("overflow") : argumentFirst("overflow");
@@ -83,10 +98,19 @@ public record QueueSettings(
             boolean refuses =
                     "reject-publish".equals(overflow)
                             || !quorum && "reject-publish-dlx".equals(overflow);
-            DeadLetterTarget deadLetters = deadLetters(refuses);
+            DeadLetterTarget configured = deadLetters(refuses);
+            DeadLetterTarget deadLetters =
+                    configured == null && artemisQueue != null
+                            ? new DeadLetterTarget(
+                                    Exchange.DEFAULT,
+                                    ArtemisQueues.deadLetterQueue(artemisQueue),
+                                    true,
+                                    null)
+                            : configured;
             QueueOptions options =
                     QueueOptions.DEFAULT
-                            .withDeliveryLimit(quorum ? deliveryLimit() : -1)
+                            .withDeliveryLimit(
+                                    quorum || artemisQueue != null ? deliveryLimit() : -1)
                             .withSingleActiveConsumer(
                                     Boolean.TRUE.equals(argument("single-active-consumer")))
                             .withAcknowledgeWithin(
@@ -99,14 +123,24 @@ public record QueueSettings(
                                     least("max-length-bytes", -1),
                                     refuses ? Overflow.REFUSE : Overflow.DROP_HEAD)
                             .withMaxPriority(
-                                    quorum ? QUORUM_PRIORITY : (int) least("max-priority", 0))
+                                    quorum
+                                            ? QUORUM_PRIORITY
+                                            : (int)
+                                                    least(
+                                                            "max-priority",
+                                                            artemisQueue == null
+                                                                    ? 0
+                                                                    : ArtemisQueues.MAX_PRIORITY))
                             .withKeepsDead(deadLetters != null)
                             .withRetryDelay(quorum ? retryDelay() : RetryDelay.NONE);
             return new QueueSettings(
                     options,
                     least("expires", -1),
                     deadLetters,
-                    "reject-publish-dlx".equals(overflow) && refuses);
+                    "reject-publish-dlx".equals(overflow)
+                            && refuses
+                            && (configured != null || artemisQueue == null),
+                    configured == null && artemisQueue != null);
         }
 
         private @Nullable DeadLetterTarget deadLetters(boolean refuses) {
@@ -131,7 +165,8 @@ public record QueueSettings(
             String key = "delivery-limit";
             Long argued = argument(key) instanceof Long number ? number : null;
             Long ruled = policies.get(key) instanceof Long number ? number : null;
-            long limit = QUORUM_DELIVERY_LIMIT;
+            long limit =
+                    artemisQueue == null ? QUORUM_DELIVERY_LIMIT : ArtemisQueues.DELIVERY_LIMIT;
             if (argued != null && ruled != null) {
                 limit = PolicyKeys.smallerLimit(argued, ruled);
             } else if (argued != null || ruled != null) {

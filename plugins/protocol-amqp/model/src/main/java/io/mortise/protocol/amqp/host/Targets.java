@@ -196,7 +196,7 @@ public record Targets(
     }
 
     /** Like {@link #without}, but gives each queue its own append even if none is excluded. */
-    Targets asCopies(Set<String> excluded, VirtualHost host) {
+    public Targets asCopies(Set<String> excluded, VirtualHost host) {
         List<String> left = queues.stream().filter(it -> !excluded.contains(it)).toList();
         List<Address> to = left.stream().map(host::addressOf).toList();
         boolean delays = !delayed.isEmpty();

@@ -84,6 +84,7 @@ public final class VirtualHost {
     private final Streams streams;
     private final DeliveryWarnings warnings;
     private final AutoDeletions autoDeletions = new AutoDeletions();
+    private final ReplyAddresses replies = new ReplyAddresses(this);
 
     private final AtomicBoolean swept = new AtomicBoolean();
     private final AtomicBoolean started = new AtomicBoolean();
@@ -141,6 +142,10 @@ public final class VirtualHost {
 
     public DeliveryWarnings warnings() {
         return warnings;
+    }
+
+    public ReplyAddresses replies() {
+        return replies;
     }
 
     public AutoDeletions autoDeletions() {
@@ -262,7 +267,12 @@ public final class VirtualHost {
     }
 
     private DeclaredQueue register(Queue found) {
-        DeclaredQueue queue = DeclaredQueue.of(found, keeper::settings, clock);
+        DeclaredQueue queue =
+                DeclaredQueue.of(
+                        found,
+                        (named, arguments) ->
+                                keeper.settings(named, arguments, DeclaredQueue.isArtemis(found)),
+                        clock);
         DeclaredQueue before = declared.putIfAbsent(queue.name(), queue);
         table.addQueue(queue.name());
         if (before != null) {
@@ -345,7 +355,8 @@ public final class VirtualHost {
                                     : filters.defaultTopic(executor);
                     List<AddressFilter> bound =
                             isStream ? List.of() : List.of(Addresses.filterOfQueue(wanted.name()));
-                    QueueSettings settings = keeper.settings(wanted.name(), wanted.arguments());
+                    QueueSettings settings =
+                            keeper.settings(wanted.name(), wanted.arguments(), wanted.artemis());
                     QueueSpec spec = wanted.spec(tenant, settings, author);
                     return ready.thenCompose(_ -> create(spec, wanted.arguments(), bound, executor))
                             .thenCompose(it -> register(wanted, settings, it, executor));

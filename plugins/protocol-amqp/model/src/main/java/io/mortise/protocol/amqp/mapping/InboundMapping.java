@@ -77,7 +77,10 @@ public final class InboundMapping {
             headers.add(new Header(HeaderNames.PRIORITY, new byte[] {(byte) priority}));
         }
         add(headers, HeaderNames.CONTENT_TYPE, properties.text(Property.CONTENT_TYPE));
-        add(headers, HeaderNames.REPLY_TO, properties.text(Property.REPLY_TO));
+        if (properties.logHeaders().isEmpty()
+                || !properties.logHeaders().getFirst().name().equals(HeaderNames.REPLY_TO)) {
+            add(headers, HeaderNames.REPLY_TO, properties.text(Property.REPLY_TO));
+        }
         add(headers, HeaderNames.CORRELATION_ID, properties.text(Property.CORRELATION_ID));
         properties
                 .headers()

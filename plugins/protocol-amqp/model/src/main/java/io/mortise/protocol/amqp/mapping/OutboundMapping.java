@@ -16,6 +16,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class OutboundMapping {
     private String exchange = "";
     private String routingKey = "";
     private ByteBuf properties = Unpooled.EMPTY_BUFFER;
+    private @Nullable String foreignReplyTo;
 
     /**
      * Loads a message. The accessors return its values until the next call.
@@ -50,6 +53,7 @@ public final class OutboundMapping {
             loadForeign(message);
             return;
         }
+        foreignReplyTo = null;
         int length = origin.readableBytes();
         int start = own.readerIndex();
         if (own.readableBytes() > length
@@ -78,6 +82,11 @@ public final class OutboundMapping {
         return properties;
     }
 
+    /** Returns the reply address of a message from another protocol, or null. */
+    public @Nullable String foreignReplyTo() {
+        return foreignReplyTo;
+    }
+
     /** Adds a numeric header, such as RabbitMQ's delivery count. */
     public void addHeader(String name, long value) {
         BasicProperties read = BasicProperties.read(properties.duplicate());
@@ -102,7 +111,9 @@ public final class OutboundMapping {
         for (Header header : message.headers()) {
             foreignHeader(header, builder, headers);
         }
-        properties = builder.headers(FieldTable.of(headers)).build().asBuffer();
+        BasicProperties derived = builder.headers(FieldTable.of(headers)).build();
+        foreignReplyTo = derived.text(Property.REPLY_TO);
+        properties = derived.asBuffer();
     }
 
     private static void foreignHeader(

@@ -135,11 +135,11 @@ class PoliciesTest {
         put(Kind.POLICY, policy("all", ".*", Target.ALL, 0, "max-length", 1, "expires", 9));
         put(Kind.POLICY, policy("some", "^orders\\.", Target.QUEUES, 5, "max-length", 2));
         put(Kind.POLICY, policy("quorum", "orders", Target.QUORUM_QUEUES, 9, "delivery-limit", 3));
-        assertThat(policies.ofQueue("other", Target.CLASSIC_QUEUES).definition())
+        assertThat(policies.ofQueue("other", Target.CLASSIC_QUEUES, false).definition())
                 .isEqualTo(Map.of("max-length", 1L, "expires", 9L));
-        assertThat(policies.ofQueue("orders.eu", Target.CLASSIC_QUEUES).definition())
+        assertThat(policies.ofQueue("orders.eu", Target.CLASSIC_QUEUES, false).definition())
                 .isEqualTo(Map.of("max-length", 2L));
-        assertThat(policies.ofQueue("orders.eu", Target.QUORUM_QUEUES).definition())
+        assertThat(policies.ofQueue("orders.eu", Target.QUORUM_QUEUES, false).definition())
                 .isEqualTo(Map.of("delivery-limit", 3L));
         assertThat(policies.ofExchange("orders.eu").policy())
                 .isEqualTo(policies.find(Kind.POLICY, "all"));
@@ -150,10 +150,10 @@ class PoliciesTest {
     void aPolicyOfAnotherTypeOfQueueIsPassedOver() {
         put(Kind.POLICY, policy("p", ".*", Target.QUEUES, 1, "delivery-limit", 3, "max-length", 9));
         put(Kind.POLICY, policy("s", ".*", Target.ALL, 2, "max-age", "1D"));
-        assertThat(policies.ofQueue("q", Target.CLASSIC_QUEUES).policy()).isNull();
-        assertThat(policies.ofQueue("q", Target.QUORUM_QUEUES).definition())
+        assertThat(policies.ofQueue("q", Target.CLASSIC_QUEUES, false).policy()).isNull();
+        assertThat(policies.ofQueue("q", Target.QUORUM_QUEUES, false).definition())
                 .containsEntry("delivery-limit", 3L);
-        assertThat(policies.ofQueue("q", Target.STREAMS).definition())
+        assertThat(policies.ofQueue("q", Target.STREAMS, false).definition())
                 .isEqualTo(Map.of("max-age", "1D"));
     }
 
@@ -189,7 +189,7 @@ class PoliciesTest {
                         "reject-publish",
                         "expires",
                         1000));
-        assertThat(policies.ofQueue("q", Target.CLASSIC_QUEUES).definition())
+        assertThat(policies.ofQueue("q", Target.CLASSIC_QUEUES, false).definition())
                 .isEqualTo(
                         Map.of(
                                 "max-length",

@@ -136,11 +136,27 @@ final class ConsumeHandler {
         ConsumerSpec spec =
                 new ConsumerSpec(client.loop().executor(), prefetch, priority, !method.noAck());
         if (stream != null) {
-            stream.begin(messages, channel, consumer, queue, spec, rights, mapping, tracing);
+            stream.begin(
+                    messages,
+                    channel,
+                    consumer,
+                    queue,
+                    spec,
+                    rights,
+                    mapping,
+                    host(channel.connection()).replies(),
+                    tracing);
         } else {
             Deliveries deliveries =
                     new Deliveries(
-                            channel, consumer, queue, timeoutMillis, rights, mapping, tracing);
+                            channel,
+                            consumer,
+                            queue,
+                            timeoutMillis,
+                            rights,
+                            mapping,
+                            host(channel.connection()).replies(),
+                            tracing);
             consumer.attach(
                     queue.queue()
                             .consumeReadable(
@@ -243,7 +259,15 @@ final class ConsumeHandler {
                 new ChannelConsumer(
                         "", queue.name(), ConsumerTerms.taking(settles), flow, () -> {});
         ConsumerSpec spec = new ConsumerSpec(channel.connection().loop().executor(), 0, 0, settles);
-        GetDelivery gets = new GetDelivery(channel, taker, queue, rights, mapping, tracing);
+        GetDelivery gets =
+                new GetDelivery(
+                        channel,
+                        taker,
+                        queue,
+                        rights,
+                        mapping,
+                        host(channel.connection()).replies(),
+                        tracing);
         taker.attach(
                 queue.queue()
                         .consumeReadable(

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.method.BasicCancel;
 import io.mortise.protocol.amqp.codec.method.BasicDeliver;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
@@ -29,6 +30,7 @@ class Deliveries implements QueueListener {
     private final boolean tellsReturns;
     private final long ownTimeoutMillis;
     private final OutboundMapping mapping;
+    private final ReplyAddresses replies;
     private final Tracing tracing;
     private final ConsumerRights rights;
 
@@ -45,6 +47,7 @@ class Deliveries implements QueueListener {
             long ownTimeoutMillis,
             ConsumerRights rights,
             OutboundMapping mapping,
+            ReplyAddresses replies,
             Tracing tracing) {
         this.channel = channel;
         this.consumer = consumer;
@@ -52,6 +55,7 @@ class Deliveries implements QueueListener {
         this.tellsReturns = queue.isQuorum(); // quorum queues report the delivery count
         this.ownTimeoutMillis = ownTimeoutMillis;
         this.mapping = mapping;
+        this.replies = replies;
         this.tracing = tracing;
         this.rights = rights;
     }
@@ -95,6 +99,10 @@ class Deliveries implements QueueListener {
 
     /** Writes the message that the mapping was loaded with. */
     void send(long tag, boolean redelivered, StoredMessage message) {
+        String replyTo = mapping.foreignReplyTo();
+        if (replyTo != null) {
+            replies.expect(replyTo);
+        }
         ByteBuf body = message.payload();
         ByteBuf properties = mapping.properties();
         long bytes = (long) properties.readableBytes() + body.readableBytes();

@@ -6,6 +6,7 @@ import io.mortise.protocol.amqp.codec.method.BasicGetEmpty;
 import io.mortise.protocol.amqp.codec.method.BasicGetOk;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
@@ -25,8 +26,9 @@ final class GetDelivery extends Deliveries {
             DeclaredQueue queue,
             ConsumerRights rights,
             OutboundMapping mapping,
+            ReplyAddresses replies,
             Tracing tracing) {
-        super(channel, taker, queue, -1, rights, mapping, tracing);
+        super(channel, taker, queue, -1, rights, mapping, replies, tracing);
     }
 
     /**

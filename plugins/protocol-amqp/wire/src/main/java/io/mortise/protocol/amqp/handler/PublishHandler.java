@@ -12,6 +12,7 @@ import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.Expiration;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
@@ -39,9 +40,10 @@ final class PublishHandler {
      *
      * @param body taken
      */
-    void onPublish(ClientChannel channel, BasicPublish method, BasicProperties sent, ByteBuf body) {
+    void onPublish(ClientChannel channel, BasicPublish given, BasicProperties sent, ByteBuf body) {
         try {
-            check(channel.connection(), method, sent);
+            check(channel.connection(), given, sent);
+            BasicPublish method = toRequester(channel.connection(), given);
             BasicProperties properties = withReplyQueue(channel, sent);
             Targets targets = targets(channel.connection(), method, properties).admitted();
             if (channel.connection().quota().isLimited() && !admit(channel, method, sent, body)) {
@@ -187,6 +189,16 @@ final class PublishHandler {
         router.checkUserId(client, properties.text(Property.USER_ID));
     }
 
+    /** Redirects a reply to the topic of a requester that uses another protocol. */
+    private BasicPublish toRequester(ClientConnection client, BasicPublish method) {
+        String key =
+                method.exchange().equals(Exchange.DEFAULT)
+                        ? router.replies(client).keyOfReply(method.routingKey())
+                        : null;
+        // The requester has no queue, so a mandatory reply would be returned.
+        return key == null ? method : new BasicPublish(0, Exchange.AMQ_TOPIC, key, false, false);
+    }
+
     /**
      * Replaces the direct reply-to name in the reply-to property with the channel's reply queue.
      */
@@ -226,7 +238,10 @@ final class PublishHandler {
         router.append(
                 channel.connection().publisher(),
                 targets,
-                properties,
+                properties.has(Property.REPLY_TO)
+                        ? router.replies(channel.connection())
+                                .forOtherProtocols(method.exchange(), properties)
+                        : properties,
                 properties.equals(sent)
                         ? null
                         : RoutingKeys.of(method.routingKey(), sent.headers()),

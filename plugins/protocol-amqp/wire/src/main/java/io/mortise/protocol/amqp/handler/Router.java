@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -22,6 +23,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -127,6 +129,19 @@ public final class Router {
                     "cannot publish to internal " + Names.of("exchange", name, host.name()));
         }
         return exchange;
+    }
+
+    /**
+     * Returns the targets of a message to {@code amq.topic} with a copy for each queue, in place of
+     * the append to its topic.
+     */
+    public Targets asCopies(AmqpConnection client, Targets targets, RoutingKeys keys) {
+        access.writeTopics(client, keys.all(), true);
+        return targets.asCopies(Set.of(), host(client));
+    }
+
+    public ReplyAddresses replies(AmqpConnection client) {
+        return host(client).replies();
     }
 
     /** Checks that the user id of a message, if it has one, is the client's. */

@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
@@ -50,8 +51,9 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
             StreamFilter filter,
             ConsumerRights rights,
             OutboundMapping mapping,
+            ReplyAddresses replies,
             Tracing tracing) {
-        super(channel, consumer, queue, -1, rights, mapping, tracing);
+        super(channel, consumer, queue, -1, rights, mapping, replies, tracing);
         this.prefetch = prefetch;
         this.filter = filter;
         this.readable = rights.readable(channel.connection(), queue.name());

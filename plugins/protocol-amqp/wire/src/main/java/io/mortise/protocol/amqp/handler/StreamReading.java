@@ -6,6 +6,7 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicConsume;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
@@ -63,6 +64,7 @@ record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
             ConsumerSpec spec,
             ConsumerRights rights,
             OutboundMapping mapping,
+            ReplyAddresses replies,
             Tracing tracing) {
         StreamDeliveries deliveries =
                 new StreamDeliveries(
@@ -73,6 +75,7 @@ record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
                         filter,
                         rights,
                         mapping,
+                        replies,
                         tracing);
         consumer.attach(deliveries, deliveries);
         deliveries.begin(queue.queue().consume(spec, deliveries), messages, log, start);

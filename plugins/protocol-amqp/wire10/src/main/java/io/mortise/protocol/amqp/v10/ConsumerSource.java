@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.session.ConsumerState;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.DeliveryEncoder;
+import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueConsumer;
@@ -30,7 +31,10 @@ import java.util.concurrent.CompletionStage;
  * follows the sum of both.
  */
 final class ConsumerSource extends QueueReader {
+    private static final int SUSPICIOUS_RETURNS = 100;
+
     private final QueueConsumer consumer;
+    private final boolean subscriber;
     private final boolean exclusive;
 
     /** Begins at 1, because a consumer that is attached with 0 is not counted. */
@@ -45,6 +49,7 @@ final class ConsumerSource extends QueueReader {
             boolean exclusive) {
         super(link, queue, subscription);
         this.exclusive = exclusive;
+        this.subscriber = subscription != null;
         checkRights();
         join(exclusive);
         var spec =
@@ -60,10 +65,24 @@ final class ConsumerSource extends QueueReader {
             throw e;
         }
         limitTo(0);
+        consumer.extendDeadlinesOnProgress();
+        VirtualHost host = link.connection().enteredHost();
+        if (host.policies().ignoresDeliveryLimit(queue)) {
+            host.warnings().policyIgnored(queue.name());
+        }
     }
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
+        if (subscriber
+                && queue().wasCreatedAfter(PublishMapping.delayedSinceMillis(delivery.stored()))) {
+            discard(delivery.tag());
+            return true;
+        }
+        if (delivery.returns() >= SUSPICIOUS_RETURNS
+                && queue().settings().options().deliveryLimit() < 0) {
+            link().connection().enteredHost().warnings().keepsReturning(queue().name());
+        }
         boolean sent =
                 offer(delivery.stored(), DeliveryEncoder.Attempt.of(delivery), delivery.tag());
         if (sent) {
@@ -71,6 +90,21 @@ final class ConsumerSource extends QueueReader {
             limitTo(link().unsettled());
         }
         return sent;
+    }
+
+    /**
+     * Drops a delayed message that was sent before the subscription existed (JMS 2.0, 7.9). The
+     * queue has it, because bindings apply when a message is due.
+     */
+    private void discard(long tag) {
+        link().block();
+        link().connection()
+                .executor()
+                .execute(
+                        () -> {
+                            consumer.acknowledge(tag);
+                            link().refreshLater();
+                        });
     }
 
     @Override

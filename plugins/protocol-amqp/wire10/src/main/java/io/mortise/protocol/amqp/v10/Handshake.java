@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Takes a connection through SASL (AMQP 1.0, 5.3) and the exchange of open frames (2.4.1). */
@@ -80,6 +81,12 @@ final class Handshake {
     }
 
     void onHeader(byte[] header) {
+        if (phase == Phase.SASL_HEADER && Arrays.equals(header, AMQP_HEADER)) {
+            connection.starting();
+            connection.introduced(FieldTable.EMPTY, "ANONYMOUS");
+            authenticate(null, this::onLoginWithoutSasl);
+            return;
+        }
         byte[] expected = phase == Phase.SASL_HEADER ? SASL_HEADER : AMQP_HEADER;
         if (!Arrays.equals(header, expected)) {
             connection.refuseHeader(expected);
@@ -110,18 +117,19 @@ final class Handshake {
             if (init.getInitialResponse() == null && connection.mechanism().equals("PLAIN")) {
                 connection.frames().sasl(new SaslChallenge().setChallenge(new Binary(new byte[0])));
             } else {
-                authenticate(init.getInitialResponse());
+                authenticate(init.getInitialResponse(), this::onLogin);
             }
         } else if (frame instanceof SaslResponse response && phase == Phase.SASL_RESPONSE) {
-            authenticate(response.getResponse());
+            authenticate(response.getResponse(), this::onLogin);
         } else {
             throw new ConditionException(AmqpError.ILLEGAL_STATE, "unexpected SASL frame");
         }
     }
 
-    private void authenticate(@Nullable ProtonBuffer response) {
+    private void authenticate(
+            @Nullable ProtonBuffer response, Consumer<@Nullable Refusal> callback) {
         connection.authenticating();
-        new LoginAttempt(services.context().broker().security(), connection, this::onLogin)
+        new LoginAttempt(services.context().broker().security(), connection, callback)
                 .start(
                         LongString.of(
                                 response == null
@@ -144,6 +152,21 @@ final class Handshake {
         }
         connection.frames().sasl(new SaslOutcome().setCode(SaslCode.OK));
         phase = Phase.AMQP_HEADER;
+        tune();
+    }
+
+    /** A client that is not admitted anonymously is told to use SASL (AMQP 1.0, 2.2). */
+    private void onLoginWithoutSasl(@Nullable Refusal refusal) {
+        if (refusal != null) {
+            connection.refuseHeader(SASL_HEADER);
+            return;
+        }
+        connection.frames().header(AMQP_HEADER);
+        phase = Phase.OPEN;
+        tune();
+    }
+
+    private void tune() {
         AmqpSettings settings = services.settings();
         // A frame of this size needs no reservation of memory.
         connection.tuned(

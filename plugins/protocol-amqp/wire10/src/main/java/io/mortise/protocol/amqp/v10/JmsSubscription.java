@@ -253,7 +253,12 @@ final class JmsSubscription {
                         ? Link.DONE
                         : topology.deleteQueue(connection, wanted.name(), true, false);
         return vacant.thenComposeAsync(
-                        _ -> topology.declareQueue(connection, wanted, true), connection.executor())
+                        _ ->
+                                topology.declareQueue(
+                                        connection,
+                                        TerminusResolver.jmsQueue(connection, wanted),
+                                        true),
+                        connection.executor())
                 .thenAccept(
                         made -> {
                             created = made.created();

@@ -13,7 +13,6 @@ import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.Flow;
-import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +51,7 @@ abstract sealed class Link permits ReceivingLink, SendingLink {
         this.session = session;
         this.handle = (int) request.getHandle();
         this.name = request.getName();
-        this.answer =
-                answer.setName(name)
-                        .setHandle(handle)
-                        .setReceiverSettleMode(ReceiverSettleMode.FIRST);
+        this.answer = answer.setName(name).setHandle(handle);
     }
 
     final Session session() {

@@ -44,11 +44,11 @@ final class LocalTransaction {
     }
 
     /** Adds a message, whose memory the transaction then releases. */
-    void add(Publication publication, Targets targets) {
+    void add(Publication publication) {
         if (failure != null) {
             throw failure;
         }
-        check(publication, targets);
+        route(publication);
         if (PublishMapping.isDelayed(publication.properties())) {
             // It will wait in its queue with a timer, outside the limits of held messages.
             connection.loop().usage().admit("a delayed message", ReplyCode.RESOURCE_ERROR);
@@ -73,17 +73,16 @@ final class LocalTransaction {
         deliveries.add(delivery);
     }
 
-    private static void check(Publication publication, Targets targets) {
-        if (publication.isUnroutable(targets)) {
+    /** A reply to a requester that is gone is dropped, or its request would return for ever. */
+    private static Targets route(Publication publication) {
+        Targets targets = publication.routeInTransaction();
+        if (publication.isUnroutable(targets) && !publication.isToTemporaryQueue()) {
             throw publication.unroutable();
         }
         if (!targets.refusing().isEmpty()) {
             throw Publication.full(targets);
         }
-        if (targets.chosen() && PublishMapping.isDelayed(publication.properties())) {
-            throw ConditionException.notImplemented(
-                    "a delayed message to a topic in a transaction");
-        }
+        return targets;
     }
 
     /** Makes the commit fail, and frees the messages at once. */
@@ -123,9 +122,7 @@ final class LocalTransaction {
                     }
                     releasePublications();
                     deliveries.forEach(
-                            cause == null
-                                    ? SentDelivery::committed
-                                    : it -> it.finish(SentDelivery.FAILED));
+                            cause == null ? SentDelivery::committed : SentDelivery::commitFailed);
                 },
                 connection.executor());
     }
@@ -142,8 +139,7 @@ final class LocalTransaction {
                         traced.tracing(),
                         connection);
         for (Publication publication : publications) {
-            Targets targets = publication.route();
-            check(publication, targets);
+            Targets targets = route(publication);
             routes.add(targets);
             publication.delivery().published();
             publication.append(publisher, targets, _ -> {});

@@ -32,6 +32,9 @@ interface MessageSource {
 
     default void settle(long tag, Outcome outcome) {}
 
+    /** Called after {@link #settle} for a message whose transaction has not taken effect. */
+    default void rolledBack(long tag) {}
+
     /** Completes on the event loop when the earlier settlements are durable. */
     default CompletionStage<Void> settled() {
         return Link.DONE;

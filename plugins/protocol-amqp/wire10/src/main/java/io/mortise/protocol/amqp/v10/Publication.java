@@ -10,11 +10,14 @@ import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.NodeAddress;
+import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
 import io.netty.buffer.ByteBuf;
 
 import org.apache.qpid.protonj2.types.transport.AmqpError;
+
+import java.util.List;
 
 /**
  * A client's message in the form in which it is routed and stored.
@@ -28,6 +31,10 @@ record Publication(
         RoutingKeys keys,
         BasicProperties properties,
         ByteBuf body) {
+    /** The prefixes of the names that the broker gives to exclusive queues. */
+    private static final List<String> TEMPORARY_QUEUES =
+            List.of("amq.dyn-", "amq.gen-", "amq.rabbitmq.reply-to.");
+
     private Router router() {
         return session.connection().services().router();
     }
@@ -39,9 +46,36 @@ record Publication(
                 .admitted();
     }
 
+    /**
+     * Like {@link #route}, in a transaction. Only queues can hold back a delayed message of a
+     * transaction, so each gets a copy of one that is sent to a topic.
+     */
+    Targets routeInTransaction() {
+        Targets targets = route();
+        if (!targets.chosen() || !PublishMapping.isDelayed(properties)) {
+            return targets;
+        }
+        Amqp10Connection connection = session.connection();
+        if (!connection.services().settings().artemisQueues()) {
+            throw ConditionException.notImplemented(
+                    "a delayed message to a topic in a transaction, without the setting"
+                            + " artemisQueues");
+        }
+        connection.enteredHost().warnings().delayedInTransaction(address.key());
+        return router().asCopies(connection, targets, keys);
+    }
+
     /** Returns true if the message reaches no queue or topic. A JMS topic needs no subscriber. */
     boolean isUnroutable(Targets targets) {
         return !targets.routed() && targets.count() == 0 && !address.kind().isTopic();
+    }
+
+    /**
+     * Returns true for a message to a temporary queue. It is unroutable once its requester has
+     * disconnected.
+     */
+    boolean isToTemporaryQueue() {
+        return address.isQueue() && TEMPORARY_QUEUES.stream().anyMatch(address.key()::startsWith);
     }
 
     /** Returns the error for an unroutable message. */
@@ -61,7 +95,10 @@ record Publication(
 
     /** Appends the message. The callback is called once per address, and at least once. */
     void append(Publisher publisher, Targets targets, PublishCallback callback) {
-        router().append(publisher, targets, properties, null, body, callback);
+        BasicProperties shown =
+                router().replies(session.connection())
+                        .forOtherProtocols(address.exchange(), properties);
+        router().append(publisher, targets, shown, null, body, callback);
     }
 
     /**

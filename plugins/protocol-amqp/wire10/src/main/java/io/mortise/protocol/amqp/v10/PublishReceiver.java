@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.v10;
 
+import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.handler.Router;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Targets;
+import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.NodeAddress;
@@ -108,8 +111,11 @@ final class PublishReceiver implements ReceivingLink.Receiver {
     private void publish(Publication publication, Targets targets) {
         IncomingDelivery delivery = publication.delivery();
         NodeAddress address = publication.address();
+        if (publication.properties().has(Property.APP_ID)) { // That is the group id.
+            warnOfIgnoredGroup(targets);
+        }
         if (delivery.state() instanceof TransactionalState state) {
-            connection.transactions().get(state.getTxnId()).add(publication, targets);
+            connection.transactions().get(state.getTxnId()).add(publication);
             link.report(delivery, Accepted.getInstance());
             return;
         }
@@ -136,6 +142,20 @@ final class PublishReceiver implements ReceivingLink.Receiver {
                 targets.bounded().isEmpty()
                         ? callback
                         : Router.whenCounted(connection, targets, callback));
+    }
+
+    private void warnOfIgnoredGroup(Targets targets) {
+        VirtualHost host = connection.enteredHost();
+        for (String name : targets.queues()) {
+            DeclaredQueue queue = host.queue(name);
+            if (queue != null
+                    && !queue.isArtemis()
+                    && !queue.isStream()
+                    && queue.owner() == null
+                    && !queue.settings().options().singleActiveConsumer()) {
+                host.warnings().groupIgnored(name);
+            }
+        }
     }
 
     /** Reports the outcome of a message when all its appends have completed. */

@@ -59,6 +59,8 @@ final class ReceivingLink extends Link {
                 new Attach()
                         .setRole(Role.RECEIVER)
                         .setSource(request.getSource())
+                        // The receiver decides this mode; the sender only states a wish (2.7.3).
+                        .setReceiverSettleMode(ReceiverSettleMode.FIRST)
                         .setSenderSettleMode(request.getSenderSettleMode()));
         this.deliveryCount = (int) request.getInitialDeliveryCount();
         this.maxMessageBytes =
@@ -179,12 +181,9 @@ final class ReceivingLink extends Link {
             throw ConditionException.invalid(
                     "the first transfer of a delivery needs a delivery-id");
         }
-        if (transfer.getResume()
-                || transfer.getMessageFormat() != 0
-                || transfer.getRcvSettleMode() == ReceiverSettleMode.SECOND) {
+        if (transfer.getResume() || transfer.getMessageFormat() != 0) {
             throw ConditionException.notImplemented(
-                    "resumed deliveries, message formats other than 0, and the receiver settle mode"
-                            + " 'second'");
+                    "resumed deliveries, and message formats other than 0");
         }
     }
 

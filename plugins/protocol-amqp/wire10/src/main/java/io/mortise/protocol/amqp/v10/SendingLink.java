@@ -55,6 +55,7 @@ final class SendingLink extends Link {
                         .setRole(Role.SENDER)
                         .setTarget(request.<Terminus>getTarget())
                         .setInitialDeliveryCount(0)
+                        .setReceiverSettleMode(request.getReceiverSettleMode())
                         .setSenderSettleMode(request.getSenderSettleMode()));
         this.presettled = request.getSenderSettleMode() == SenderSettleMode.SETTLED;
         long limit =

@@ -94,6 +94,11 @@ final class SentDelivery {
         finish(requireNonNull(pending));
     }
 
+    void commitFailed() {
+        rolledBack = true;
+        finish(FAILED);
+    }
+
     /**
      * Returns the message to its queue. An unsettled message stays with its consumer (AMQP 1.0,
      * 4.4.4).
@@ -113,6 +118,9 @@ final class SentDelivery {
     void finish(Outcome outcome) {
         finished = true;
         link.source().settle(queueTag, outcome);
+        if (rolledBack && !(outcome instanceof Accepted)) {
+            link.source().rolledBack(queueTag);
+        }
         if (!settledByClient && link.isAttached()) {
             link.source()
                     .settled()

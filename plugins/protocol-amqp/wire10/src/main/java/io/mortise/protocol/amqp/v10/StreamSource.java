@@ -46,6 +46,10 @@ final class StreamSource extends QueueReader implements Messages.Listener {
     private final Predicate<StoredMessage> readable = readable();
     private @Nullable MessageReader reader;
     private long nextOffset = -1;
+
+    /** The highest offset that a transaction has rolled back, or -1. */
+    private long rolledBackOffset = -1;
+
     private boolean stopped;
 
     /**
@@ -71,15 +75,32 @@ final class StreamSource extends QueueReader implements Messages.Listener {
         this.log = found;
         this.filter = StreamFilter.of(arguments);
         this.member = queue.queue().consume(new ConsumerSpec(loop, 1, 0, true), this);
-        start.find(
-                found,
-                loop,
-                offset -> {
-                    if (!stopped) {
-                        nextOffset = offset;
-                        reader = context.broker().messages().read(found, offset, loop, this);
-                    }
-                });
+        start.find(found, loop, this::readFrom);
+    }
+
+    private void readFrom(long offset) {
+        if (stopped) {
+            return;
+        }
+        if (reader != null) {
+            reader.close();
+        }
+        nextOffset = offset;
+        reader =
+                link().services()
+                        .context()
+                        .broker()
+                        .messages()
+                        .read(log, offset, link().connection().executor(), this);
+    }
+
+    /** Reads again from that message on, because JMS clients also discard the prefetched ones. */
+    @Override
+    public void rolledBack(long offset) {
+        rolledBackOffset = Math.max(rolledBackOffset, offset);
+        if (offset < nextOffset) {
+            readFrom(offset);
+        }
     }
 
     @Override
@@ -97,10 +118,14 @@ final class StreamSource extends QueueReader implements Messages.Listener {
                 later(link()::refreshLater);
                 return decline();
             }
-            if (!offer(message, new DeliveryEncoder.Attempt(false, 0, message.offset()), 0)) {
+            int failures = message.offset() <= rolledBackOffset ? 1 : 0;
+            if (!offer(
+                    message,
+                    new DeliveryEncoder.Attempt(false, failures, message.offset()),
+                    message.offset())) {
                 return false;
             }
-            countDelivery(false);
+            countDelivery(failures > 0);
         }
         nextOffset = message.offset() + 1;
         return true;

@@ -6,6 +6,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.handler.Names;
 import io.mortise.protocol.amqp.handler.Topology;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.host.StreamArguments;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
@@ -19,7 +20,6 @@ import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.Attach;
-import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
@@ -28,6 +28,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Finds or creates the node that a new link addresses, and attaches the link to it. */
 final class TerminusResolver {
+    /** The feature level from which every node applies the attribute of such queues. */
+    private static final int ARTEMIS_FEATURE_LEVEL = 17;
+
     private TerminusResolver() {}
 
     /**
@@ -36,9 +39,6 @@ final class TerminusResolver {
      * @param frame the bytes of the attach
      */
     static void attach(Link link, Attach request, byte[] frame) {
-        if (request.getReceiverSettleMode() == ReceiverSettleMode.SECOND) {
-            throw ConditionException.notImplemented("the receiver settle mode 'second'");
-        }
         if (request.getUnsettled() != null && !request.getUnsettled().isEmpty()) {
             throw ConditionException.notImplemented("resuming a link with unsettled deliveries");
         }
@@ -166,9 +166,35 @@ final class TerminusResolver {
                 .topology()
                 .declareQueue(
                         connection,
-                        new DeclaredQueue.Request(
-                                address.key(), true, false, null, FieldTable.EMPTY),
+                        jmsQueue(
+                                connection,
+                                new DeclaredQueue.Request(
+                                        address.key(), true, false, null, FieldTable.EMPTY)),
                         true);
+    }
+
+    /** Applies the setting {@code artemisQueues} to a queue or subscription that JMS creates. */
+    static DeclaredQueue.Request jmsQueue(
+            Amqp10Connection connection, DeclaredQueue.Request plain) {
+        if (!connection.services().settings().artemisQueues()) {
+            return plain;
+        }
+        if (connection.services().context().broker().featureLevel() < ARTEMIS_FEATURE_LEVEL) {
+            throw ConditionException.notImplemented(
+                    "a new queue with the setting artemisQueues before all nodes of the cluster are"
+                            + " upgraded (feature level "
+                            + ARTEMIS_FEATURE_LEVEL
+                            + ")");
+        }
+        // A stream would not behave like a JMS queue.
+        FieldTable typed = connection.enteredHost().typed(plain).arguments();
+        return new DeclaredQueue.Request(
+                plain.name(),
+                plain.durable(),
+                plain.autoDelete(),
+                plain.owner(),
+                StreamArguments.isStream(typed) ? plain.arguments() : typed,
+                true);
     }
 
     private static Map<Symbol, Object> lifetime() {

@@ -3,7 +3,6 @@
 package io.mortise.protocol.amqp.v10.message;
 
 import io.mortise.spi.queue.SelectorValues;
-import io.mortise.spi.record.Header;
 
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.messaging.Properties;
@@ -20,8 +19,8 @@ final class JmsFields {
 
     private JmsFields() {}
 
-    /** Returns the header from which selectors read those values. */
-    static Header selectorValues(ReceivedMessage message, String containerId) {
+    /** Returns those values for selectors. */
+    static SelectorValues selectorValues(ReceivedMessage message, String containerId) {
         Properties sent = message.properties();
         var values = new SelectorValues();
         values.put(SelectorValues.PUBLISHER, containerId);
@@ -43,10 +42,13 @@ final class JmsFields {
             values.put("JMSXGroupSeq", signedSequence);
         }
         message.applicationProperties().forEach((name, value) -> put(values, name, value));
-        return values.toHeader();
+        return values;
     }
 
     private static void put(SelectorValues values, String name, @Nullable Object value) {
+        if (name.equals(PublishMapping.DELAYED_SINCE)) {
+            return;
+        }
         switch (FieldConversion.toField(value)) {
             case Boolean flag -> values.put(name, flag);
             case Float number -> values.put(name, number.doubleValue());

@@ -10,8 +10,11 @@ import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.queue.SelectorValues;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 
 import org.apache.qpid.protonj2.types.Binary;
@@ -44,6 +47,9 @@ public final class PublishMapping {
     private static final long MAX_LIFETIME_MILLIS = TimeUnit.DAYS.toMillis(3650);
     private static final Header UTF8_PAYLOAD = new Header(HeaderNames.UTF8_PAYLOAD, new byte[0]);
 
+    /** The selector value with the time at which the broker has received a delayed message. */
+    static final String DELAYED_SINCE = "m.delayed-since";
+
     private final ReceivedMessage message;
     private final Properties sent;
     private final BasicProperties.Builder basic = BasicProperties.NONE.change();
@@ -58,7 +64,12 @@ public final class PublishMapping {
     /** Returns the 0-9-1 properties of a message, whose log headers hold the rest of it. */
     public static BasicProperties map(ReceivedMessage message, String containerId, long nowMillis) {
         var mapping = new PublishMapping(message);
-        mapping.addSections(containerId);
+        long due = dueMillis(message, nowMillis);
+        SelectorValues values = JmsFields.selectorValues(message, containerId);
+        if (due > nowMillis) {
+            values.put(DELAYED_SINCE, nowMillis);
+        }
+        mapping.addSections(values);
         mapping.addProperties();
         mapping.addLifetime(nowMillis);
         BasicProperties properties =
@@ -70,7 +81,6 @@ public final class PublishMapping {
                             + MAX_PROPERTY_BYTES
                             + " bytes in the encoding of AMQP 0-9-1");
         }
-        long due = dueMillis(message, nowMillis);
         return properties.withLogHeaders(
                 due > nowMillis ? Delay.due(mapping.logHeaders, due) : mapping.logHeaders);
     }
@@ -78,6 +88,23 @@ public final class PublishMapping {
     /** Returns true if a mapped message has a delivery time that was in the future. */
     public static boolean isDelayed(BasicProperties mapped) {
         return mapped.logHeaders().getLast().name().equals(HeaderNames.DUE);
+    }
+
+    /**
+     * Returns the time at which a delayed message was sent, or {@link Long#MAX_VALUE} for any other
+     * message and for a dead letter.
+     */
+    public static long delayedSinceMillis(StoredMessage message) {
+        ByteBuf values = message.reserved(HeaderNames.SELECTOR_VALUES.charAt(2));
+        try {
+            return values != null
+                            && SelectorValues.find(values, DELAYED_SINCE) instanceof Long millis
+                            && message.reserved(HeaderNames.AMQP_KEYS.charAt(2)) == null
+                    ? millis
+                    : Long.MAX_VALUE;
+        } catch (IndexOutOfBoundsException malformed) {
+            return Long.MAX_VALUE;
+        }
     }
 
     private static long dueMillis(ReceivedMessage message, long nowMillis) {
@@ -103,9 +130,9 @@ public final class PublishMapping {
         };
     }
 
-    private void addSections(String containerId) {
+    private void addSections(SelectorValues values) {
         logHeaders.add(new Header(HeaderNames.AMQP_SECTIONS, message.sections().toBytes()));
-        logHeaders.add(JmsFields.selectorValues(message, containerId));
+        logHeaders.add(values.toHeader());
         if (message.bodyKind() == ReceivedMessage.BodyKind.TEXT
                 && ByteBufUtil.isText(message.content(), UTF_8)) {
             logHeaders.add(UTF8_PAYLOAD);

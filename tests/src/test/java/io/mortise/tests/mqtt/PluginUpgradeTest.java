@@ -64,6 +64,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -392,6 +393,30 @@ class PluginUpgradeTest {
         }
         assertThat(broker.administration().health().alarms()).isEmpty();
         assertThat(broker.plugins().status("protocol-mqtt").shipped()).isTrue();
+    }
+
+    @Test
+    void aBuildThatFailsOnPacketsClosesOnlyTheirSendersAndPublishesNoWill() throws Exception {
+        List<CodecClient> idle = new ArrayList<>();
+        for (int i = 0; i < DEVICES; i++) {
+            idle.add(open("device-" + i));
+        }
+        List<CodecClient> busy = List.of(open("a"), open("b"), open("c"));
+        var turn = new AtomicInteger();
+        try (var wills = watchWills()) {
+            try (var _ =
+                    new RepeatedUse(
+                            () ->
+                                    busy.get(turn.getAndIncrement() % busy.size())
+                                            .publish("room/a", 0, 0, bytes("21.5")))) {
+                assertThatThrownBy(() -> upgrade(build().throwing("PublishHandler", "onPublish")))
+                        .hasMessageContainingAll(
+                                "failed at its first use", DefectiveBuild.DEFECT, "runs again");
+            }
+            publishOnEach(idle);
+            open("late").publish("wills/none", 1, 1, bytes("no will"));
+            assertThat(wills.succeeds()).contains("no will").containsOnlyOnce("sending CONNECT");
+        }
     }
 
     private void connectWithoutWill() throws IOException {

@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -54,6 +55,14 @@ import java.util.function.Predicate;
  */
 public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         implements Receiver, FrameAssembler.Frames, FrameReservation.Reader, ConnectedClient {
+    /**
+     * For this time after an upgrade, an error of this plugin closes a connection without its will.
+     * The device has not failed, and a defective build would report the whole fleet as lost.
+     */
+    private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long NOT_ADOPTED = Long.MIN_VALUE;
+
     private static final Logger LOG = LoggerFactory.getLogger(MqttChannelHandler.class);
 
     private final LoopHandlers handlers;
@@ -61,6 +70,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     private final FrameReservation memory;
     private final FrameAssembler frames;
     private boolean deliveryRefused;
+    private long adoptedNanos = NOT_ADOPTED;
 
     public MqttChannelHandler(LoopHandlers handlers, Connection accepted) {
         this.handlers = handlers;
@@ -85,6 +95,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     /** Continues a connection of an earlier version. This handler must be in the pipeline. */
     public void adopt(Exported exported) {
         Channel channel = connection.connection().channel();
+        adoptedNanos = channel.eventLoop().ticker().nanoTime();
         Session session = exported.session();
         if (session != null) {
             connection.restore(exported, handlers.settings.maxInboundTopicAliases());
@@ -181,7 +192,11 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
                     connection,
                     cause);
         }
-        connection.failed(cause);
+        boolean failedUpgrade =
+                !(cause instanceof IOException)
+                        && adoptedNanos != NOT_ADOPTED
+                        && context.executor().ticker().nanoTime() - adoptedNanos < TRIAL_NANOS;
+        connection.failed(cause, failedUpgrade ? Session.End.NORMAL : Session.End.ABNORMAL);
         context.close();
     }
 

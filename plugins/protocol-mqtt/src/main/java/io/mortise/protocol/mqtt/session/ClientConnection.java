@@ -434,9 +434,9 @@ public final class ClientConnection extends OpenConnection {
     }
 
     /** Releases the session after an exception. The caller closes the channel. */
-    public void failed(Throwable cause) {
+    public void failed(Throwable cause, Session.End end) {
         leave(
-                Session.End.ABNORMAL,
+                end,
                 cause instanceof IOException
                         ? ConnectionEvents.CONNECTION_LOST
                         : ConnectionEvents.INTERNAL_ERROR,

@@ -36,7 +36,7 @@ export function Messages({ topic }: { topic: TopicRow }) {
   const empty =
     partition || key || contains || where || at ? (
       <Empty title="No message matches" />
-    ) : topic.messages > 0 ? (
+    ) : topic.messages > 0 || topic.unavailablePartitions ? (
       <Empty title="No message is visible" />
     ) : (
       <Empty title="No messages yet">

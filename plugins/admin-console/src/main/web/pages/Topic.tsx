@@ -53,6 +53,11 @@ interface ConfigKey {
 
 const TABS = ["Messages", "Flow", "Consumers", "Protocols", "Partitions", "Settings"];
 
+/** The count omits the partitions that are not open. */
+function contents(topic: { messages: number; unavailablePartitions?: number }) {
+  return topic.unavailablePartitions ? "uncounted messages" : plural(topic.messages, "message");
+}
+
 export function Topic({ name, tab }: { name: string; tab?: string }) {
   const loaded = useResource<Details>(path`/topics/${name}`);
   const topic = loaded.data;
@@ -69,7 +74,7 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
         <b>
           <Text value={name} />
         </b>{" "}
-        and its {plural(topic!.messages, "message")} are deleted for every protocol. This cannot be undone.
+        and its {contents(topic!)} are deleted for every protocol. This cannot be undone.
       </>,
       () =>
         deleteTopic(name).catch((error: ApiError) => {
@@ -83,7 +88,7 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
       parent={["Topics", "topics"]}
       about={
         topic &&
-        `${plural(topic.messages, "message")} · ${bytes(topic.bytes)} · ${plural(topic.partitions, "partition")} · durability ${topic.durability}`
+        `${contents(topic)} · ${bytes(topic.bytes)} · ${plural(topic.partitions, "partition")} · durability ${topic.durability}`
       }
       actions={
         changeable && (

@@ -56,7 +56,7 @@ export function Topics() {
           ["Durability", (it) => it.durability, "minor"],
           ["Partitions", (it) => count(it.partitions), "number minor"],
           ...RATE_COLUMNS,
-          ["Messages", (it) => count(it.messages), "number", "messages"],
+          ["Messages", (it) => (it.unavailablePartitions ? "unknown" : count(it.messages)), "number", "messages"],
           ["Size", (it) => bytes(it.bytes), "number minor", "bytes"],
         ]}
       />

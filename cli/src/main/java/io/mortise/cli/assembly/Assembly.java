@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -86,6 +87,11 @@ public record Assembly(List<String> plugins, List<String> features, long bytes) 
             throws IOException, AssemblyException {
         var source = new Installation(home);
         SortedSet<String> parts = source.resolve(names);
+        if (target.toAbsolutePath().toString().contains(File.pathSeparator)) {
+            throw new AssemblyException(
+                    "Java cannot run from a folder with '%s' in its path: %s"
+                            .formatted(File.pathSeparator, target));
+        }
         requireEmpty(target);
         // Listed first, because the target may be inside one of these folders.
         Map<Path, Path> files = new LinkedHashMap<>();

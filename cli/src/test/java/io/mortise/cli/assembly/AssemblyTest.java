@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +116,15 @@ class AssemblyTest {
                 .hasMessageContainingAll("no plugin or feature 'mqtt'", "protocol-mqtt");
         assertThatThrownBy(() -> Assembly.create(home, folder, List.of("connector-redis"), true))
                 .hasMessageContaining("no plugin or feature 'connectors'");
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void refusesAFolderThatCannotBeOnAClassPath() throws Exception {
+        Path target = folder.resolve("a" + File.pathSeparator + "b");
+
+        assertThatThrownBy(() -> Assembly.create(home, target, List.of("protocol-mqtt"), true))
+                .hasMessageContaining("cannot run from");
         assertThat(files()).isEmpty();
     }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -187,6 +188,40 @@ class AssembledBrokerTest {
             broker.start();
             assertThat(broker.command("connector", "list")).contains("copier");
             assertThat(read(broker)).contains("tea");
+        }
+    }
+
+    @Test
+    void aTopicWhoseEngineIsLeftOutIsNotDeletedUnderItsSubscribers(@TempDir Path folder)
+            throws Exception {
+        Path complete = smallWith("storage-rocksdb,operations");
+        try (var broker = new BrokerProcess(complete, folder, "").start()) {
+            for (String topic : List.of("orders", "jobs", "unread")) {
+                broker.command("topic", "create", topic, "--config", "storage.engine=rocksdb");
+            }
+            ChildProcess.run(
+                    "mosquitto_sub -p %d -i away -c -q 1 -t 'orders/#' -t '$share/g/jobs/#' -E"
+                            .formatted(broker.mqttPort()));
+            publish(broker, "tea");
+            broker.stop();
+            broker.installFrom(small);
+            broker.start();
+
+            assertThat(
+                            new AdminClient(broker)
+                                    .call("GET", "/topics/orders")
+                                    .path("unavailablePartitions")
+                                    .asInt())
+                    .isPositive();
+            for (String topic : List.of("orders", "jobs")) {
+                assertThatThrownBy(() -> broker.command("topic", "delete", topic))
+                        .hasMessageContainingAll("unavailable partitions", "--force");
+            }
+            assertThat(broker.command("topic", "delete", "unread")).contains("is deleted");
+
+            broker.stop();
+            broker.installFrom(complete);
+            assertThat(read(broker.start())).contains("tea");
         }
     }
 

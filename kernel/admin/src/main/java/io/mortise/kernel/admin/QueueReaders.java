@@ -50,12 +50,7 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
     private @Nullable Reader reader(NamedQueue queue, Topic topic) {
         long pending = AdministeredQueue.pendingIn(queue, topic);
         boolean stream = AdministeredQueue.isStreamOver(queue, topic, protocols);
-        boolean reads =
-                pending > 0
-                        || stream
-                        || queue.filters().stream()
-                                .anyMatch(
-                                        it -> TopicReaders.matches(topics, it.addresses(), topic));
+        boolean reads = pending > 0 || stream || matches(queue, topic);
         QueueCounts counts = reads ? AdministeredQueue.counts(queue) : null;
         return counts == null
                 ? null
@@ -66,6 +61,11 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
                         null,
                         counts.consumers(),
                         stream ? null : pending);
+    }
+
+    private boolean matches(NamedQueue queue, Topic topic) {
+        return queue.filters().stream()
+                .anyMatch(it -> TopicReaders.matches(topics, it.addresses(), topic));
     }
 
     @Override
@@ -79,6 +79,10 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
         long pending = AdministeredQueue.pendingIn(queue, topic);
         if (pending > 0) {
             return new Dependent(queue.spec().name(), pending + " pending");
+        }
+        if (TopicFigures.unavailablePartitions(topic) > 0 && matches(queue, topic)) {
+            return new Dependent(
+                    queue.spec().name(), "it cannot count those of unavailable partitions");
         }
         return AdministeredQueue.isStreamOver(queue, topic, protocols)
                 ? new Dependent(queue.spec().name(), "a stream")

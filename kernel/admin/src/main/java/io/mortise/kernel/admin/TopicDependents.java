@@ -165,9 +165,21 @@ public final class TopicDependents {
                             .toList();
             if (!names.isEmpty()) {
                 parts.add(list(kind.noun(), names));
+            } else if (kind.preventsDeletion() && mayWaitInUnavailablePartition(kind, topic)) {
+                parts.add("any " + kind.noun() + " that subscribes to its unavailable partitions");
             }
         }
         return String.join(" and ", parts);
+    }
+
+    /** What waits in a partition is unknown until its log is open. */
+    private static boolean mayWaitInUnavailablePartition(TopicReaders kind, Topic topic) {
+        if (TopicFigures.unavailablePartitions(topic) == 0) {
+            return false;
+        }
+        List<String> found = new ArrayList<>();
+        return !kind.findDormant(List.of(topic), (_, reader) -> found.add(reader))
+                || !found.isEmpty();
     }
 
     private static String list(String noun, List<String> names) {

@@ -62,4 +62,12 @@ public final class TopicFigures {
                         : topic.partition(position.partition());
         return partition == null ? -1 : partition.highWatermark();
     }
+
+    /** Returns the number of partitions whose logs are not open, as without their engine. */
+    static int unavailablePartitions(Topic topic) {
+        return (int)
+                IntStream.range(0, topic.partitionCount())
+                        .filter(it -> topic.partition(it) == null)
+                        .count();
+    }
 }

@@ -223,6 +223,7 @@ public final class TopicRoutes {
         }
         row.put("messages", messages);
         row.put("bytes", bytes);
+        row.put("unavailablePartitions", TopicFigures.unavailablePartitions(topic));
         row.put("lastTimestamp", newest < 0 ? null : newest);
     }
 

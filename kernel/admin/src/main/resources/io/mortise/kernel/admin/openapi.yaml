@@ -1405,6 +1405,7 @@ components:
         configs: {$ref: '#/components/schemas/Texts', description: The configs set on the topic. Needs `describe_configs`}
         messages: {type: integer, format: int64, description: 'The number of offsets from start to end, without transaction markers. Records that were aborted or removed by compaction are included. The number of markers is estimated once retention has deleted some of more than 128 in a partition'}
         bytes: {type: integer, format: int64}
+        unavailablePartitions: {type: integer, description: 'The partitions that are not open, for example without their engine. The other figures omit them'}
         lastTimestamp: {type: [integer, 'null'], format: int64, description: 'The highest record timestamp, in milliseconds since the Unix epoch'}
     TopicMove:
       type: object

@@ -114,7 +114,7 @@ public final class Features {
                         .filter(missing::contains)
                         .map(it -> requireNonNull(definitions.get(it)).path("maven").asText())
                         .collect(Collectors.joining(" and "));
-        return "the feature '%s' is not installed. Assemble the broker with it (mortise assemble NEW --like OLD --with %1$s), or add %s to a Maven build"
+        return "the feature '%s' is not installed. Assemble the broker with it from a full installation (mortise assemble NEW --like OLD --with %1$s), or add %s to a Maven build"
                 .formatted(name, artifacts);
     }
 

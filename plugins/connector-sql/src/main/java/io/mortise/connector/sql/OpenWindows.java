@@ -35,7 +35,7 @@ interface OpenWindows {
     /** Returns the time at which the next window closes. There must be one. */
     long nextEndMillis(long watermarkMillis);
 
-    /** Closes the next window, and returns its end. */
+    /** Closes the next window, and returns the time to which the watermark must advance. */
     long closeNext(long watermarkMillis, GroupResults results);
 
     /** Returns a time that a row of the newest window has reached. There must be one. */

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -23,10 +25,15 @@ import java.util.TreeSet;
  * Sessions: the rows of a group that follow each other by less than a gap. A session ends one gap
  * after its last row. A limit on the length cuts sessions at its multiples since 1970, so that the
  * result does not depend on the order of arrival.
+ *
+ * <p>The clock can close sessions whose ends are ahead of all rows, as in a pause of an import. The
+ * watermark then stops at the newest row, so that the rows which follow it are not late.
  */
 final class SessionWindows implements OpenWindows {
     /** The heap that a session takes in the two sorted indexes. */
     private static final int INDEX_HEAP_BYTES = 140;
+
+    private static final int MAX_STOPPED_GROUPS = 1_000;
 
     private final long gapMillis;
     private final long maxMillis;
@@ -43,6 +50,15 @@ final class SessionWindows implements OpenWindows {
             new TreeSet<>(
                     Comparator.<Session>comparingLong(it -> it.lastMillis)
                             .thenComparing(it -> it.key));
+
+    /**
+     * The groups whose closed session has its last row at {@link #stoppedMillis}. A device with a
+     * stopped clock repeats that time, and would otherwise raise one alert after another. A group
+     * that is missing here, after a restart or beyond the limit, only begins another session.
+     */
+    private final Set<String> stoppedGroups = new HashSet<>();
+
+    private long stoppedMillis = -1;
 
     private static final class Session extends QueryState.Entry {
         private final String key;
@@ -108,7 +124,9 @@ final class SessionWindows implements OpenWindows {
                 floor != null && timeMillis < deadline(floor.getValue().lastMillis)
                         ? floor.getValue()
                         : null;
-        if (before == null && timeMillis < watermarkMillis) {
+        if (before == null
+                && (timeMillis < watermarkMillis
+                        || (timeMillis == stoppedMillis && stoppedGroups.contains(key)))) {
             return Outcome.LATE;
         }
         Session after =
@@ -198,10 +216,24 @@ final class SessionWindows implements OpenWindows {
     @Override
     public long closeNext(long watermarkMillis, GroupResults results) {
         Session session = byLastRow.first();
+        long newest = newestMillis();
         remove(session);
+        if (session.lastMillis == newest) {
+            noteStopped(session);
+        }
         long end = end(session.lastMillis);
         results.close(aggregation.result(session.startMillis, end, session.key, session.partials));
-        return end;
+        return Math.min(end, newest);
+    }
+
+    private void noteStopped(Session session) {
+        if (session.lastMillis != stoppedMillis) {
+            stoppedGroups.clear();
+            stoppedMillis = session.lastMillis;
+        }
+        if (stoppedGroups.size() < MAX_STOPPED_GROUPS) {
+            stoppedGroups.add(session.key);
+        }
     }
 
     @Override

@@ -36,6 +36,26 @@ class SessionTest {
     }
 
     @Test
+    void aPauseMakesNoRowInTimeOrderLate() throws Exception {
+        var run = new QueryRun(SQL, GAP, BARE).send(1_000, "7").idle(6_000, true);
+        run.send(1_000, "8").idle(6_000, true).restart();
+        run.send(1_001, "7").send(5_000, "7", "9").idle(6_000, true).send(4_000, "7");
+        assertThat(run.keyedResults())
+                .containsExactly(
+                        "7 1000-11000 1", "8 1000-11000 1", "7 1001-15000 2", "9 5000-15000 1");
+        assertThat(run.values("out.late")).containsExactly("7");
+    }
+
+    @Test
+    void aStoppedClockEndsOnlyOneSession() throws Exception {
+        var run = new QueryRun(SQL, GAP, BARE);
+        for (int i = 0; i < 3; i++) {
+            run.send(1_000, "7").idle(6_000, true);
+        }
+        assertThat(run.keyedResults()).containsExactly("7 1000-11000 1");
+    }
+
+    @Test
     void aLimitCutsASessionThatNeverPauses() throws Exception {
         var run = new QueryRun(SQL, GAP, BARE, "window.max.ms=20000");
         for (long time = 5_000; time <= 25_000; time += 5_000) {

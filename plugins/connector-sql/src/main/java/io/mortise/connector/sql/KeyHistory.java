@@ -13,7 +13,8 @@ import java.util.TreeMap;
 
 /**
  * Evaluates {@code lag}, {@code latest} and {@code changed}. Each call has its own entry for each
- * key, so an edit of the query keeps the history of the calls that it does not change.
+ * key, so an edit of the query keeps the history of the calls that it does not change. The entries
+ * of other calls stay until a row has been accepted, so that a faulty edit can be undone.
  */
 final class KeyHistory {
     /** {@code changed} keeps only the hash of a longer value. */
@@ -28,6 +29,8 @@ final class KeyHistory {
     private long timeMillis;
     private Mode mode = Mode.STORED;
     private boolean usedLag;
+    private boolean hasRow;
+    private boolean removedUnused;
 
     /** The result of {@code lag} if it has an earlier value. */
     enum Mode {
@@ -41,16 +44,6 @@ final class KeyHistory {
     KeyHistory(List<HistoryCall> calls, KeyedEntries entries) {
         this.calls = calls;
         this.entries = entries;
-        for (KeyedEntries.Keyed entry : entries.all()) {
-            if (calls.stream()
-                    .noneMatch(
-                            it ->
-                                    entry.stateKey()
-                                            .startsWith(
-                                                    it.id(), StateKeys.HISTORY_PREFIX.length()))) {
-                entries.remove(entry);
-            }
-        }
     }
 
     /** Begins an attempt to process a record. */
@@ -58,9 +51,23 @@ final class KeyHistory {
         timeMillis = recordMillis;
         mode = attempt;
         usedLag = false;
+        hasRow = false;
         if (attempt == Mode.DISCARD) {
             discarded.clear();
         }
+    }
+
+    /** Ends the attempt that has processed a record. */
+    void accept() {
+        if (hasRow && !removedUnused) {
+            entries.all().stream().filter(it -> !isUsed(it.stateKey())).forEach(entries::remove);
+            removedUnused = true;
+        }
+    }
+
+    private boolean isUsed(String stateKey) {
+        return calls.stream()
+                .anyMatch(it -> stateKey.startsWith(it.id(), StateKeys.HISTORY_PREFIX.length()));
     }
 
     boolean isProbing() {
@@ -74,6 +81,7 @@ final class KeyHistory {
 
     /** Stores the result of every call in a row, and adds the row to the history. */
     void apply(InputRow row) {
+        hasRow = true;
         for (HistoryCall call : calls) {
             String key = StateKeys.group(call.keys(), row);
             StateKeys.checkedSize(key, "the key or PARTITION BY");

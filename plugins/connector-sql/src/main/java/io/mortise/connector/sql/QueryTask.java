@@ -124,6 +124,7 @@ final class QueryTask extends RecordProcessor {
             running.state().rollback();
             throw e;
         }
+        running.history().accept();
         highestMillis = Math.max(highestMillis, timestamp);
         running.state().reserveHeap();
         if (running.state().isOverfull()) {

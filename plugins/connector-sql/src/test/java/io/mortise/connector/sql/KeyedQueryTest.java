@@ -60,8 +60,17 @@ class KeyedQueryTest {
     void anEditKeepsTheHistoryOfUnchangedCalls() throws Exception {
         var run = new QueryRun("SELECT lag(payload) a, latest(payload) b FROM input").send(1, "1");
         run = run.edit("SELECT lag(-payload) c, lag(payload) a FROM input");
-        assertThat(run.state()).hasSize(1);
         assertThat(run.send(2, "2").values("out")).containsExactly("{\"c\":null,\"a\":1}");
+        assertThat(run.state()).hasSize(2);
+    }
+
+    @Test
+    void anEditThatAcceptsNoRowKeepsAllHistories() throws Exception {
+        String sql = "SELECT * FROM input WHERE changed(payload)";
+        var run = new QueryRun(sql).send(1, "\"shut\"");
+        run = run.edit("SELECT * FROM input WHERE changed(round(payload))").send(2, "\"shut\"");
+        assertThat(run.rejections()).hasSize(1);
+        assertThat(run.edit(sql).send(2, "\"shut\"").records()).isEmpty();
     }
 
     @Test

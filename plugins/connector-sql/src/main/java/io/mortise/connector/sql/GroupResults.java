@@ -62,11 +62,16 @@ final class GroupResults {
         if (passes == null ? row.complete() : !Values.bool(passes)) {
             return null;
         }
-        return record(
-                topic,
-                row,
-                query.projection().key(row, defaultKey(row)),
-                query.projection().value(row));
+        return record(topic, row, key(row), query.projection().value(row));
+    }
+
+    /**
+     * Returns the key of a group's result.
+     *
+     * @throws IllegalArgumentException if it cannot be computed
+     */
+    byte @Nullable [] key(GroupRow row) {
+        return query.projection().key(row, defaultKey(row));
     }
 
     SourceRecord tombstone(GroupRow row, String key) {
@@ -80,6 +85,9 @@ final class GroupResults {
                         + (windowed
                                 ? " of the window from " + Instant.ofEpochMilli(row.startMillis())
                                 : "")
+                        + (row.group().isEmpty()
+                                ? ""
+                                : " for the group " + JsonWriter.text(row.group()))
                         + ": "
                         + reason;
         if (!QuerySettings.isTolerant(context.settings())) {

@@ -53,7 +53,7 @@ final class KeyedEntries {
         }
     }
 
-    /** Loads the stored entries whose keys have a prefix. */
+    /** Loads the stored entries whose keys have a prefix, and end with a group. */
     KeyedEntries(
             QueryState state,
             Clock clock,
@@ -64,7 +64,7 @@ final class KeyedEntries {
         this.clock = clock;
         this.ttlMillis = ttlMillis;
         stored.entrySet().stream()
-                .filter(it -> it.getKey().startsWith(prefix))
+                .filter(it -> it.getKey().startsWith(prefix) && it.getKey().endsWith("]"))
                 .map(it -> new Keyed(it.getKey(), it.getValue(), clock.nanoTime()))
                 .sorted(Comparator.comparingLong(Keyed::timeMillis))
                 .forEachOrdered(

@@ -78,6 +78,8 @@ final class QueryTask extends RecordProcessor {
                                 QuerySettings.ttlMillis(settings),
                                 stored,
                                 StateKeys.HISTORY_PREFIX));
+        // Its entries count towards the limit even if an edit has left them unused.
+        var forgotten = new ForgottenRows(state, stored);
         Operator operator =
                 switch (query) {
                     case SelectQuery select -> new SelectOperator(settings, select, writer);
@@ -92,7 +94,7 @@ final class QueryTask extends RecordProcessor {
                                     partitions,
                                     reconnect);
                     case GroupQuery grouped ->
-                            new RunningOperator(context, clock, grouped, state, stored, writer);
+                            new RunningOperator(context, clock, grouped, state, stored, writer, forgotten);
                 };
         pipeline =
                 new Pipeline(

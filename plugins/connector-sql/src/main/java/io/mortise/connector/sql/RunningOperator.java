@@ -12,6 +12,7 @@ import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,8 +34,16 @@ final class RunningOperator implements Operator {
     private final ResultWriter writer;
     private final Set<String> changed = new LinkedHashSet<>();
 
-    /** The keys of all rows. Compaction would silently drop one of two groups that shared a key. */
-    private final Set<String> outputKeys = new HashSet<>();
+    /** Those of {@link #changed} that are new, or have begun again after they expired. */
+    private final Set<String> begun = new HashSet<>();
+
+    /**
+     * The state key of each row's group, by the row's key. Compaction would silently drop one of
+     * two groups that shared a key.
+     */
+    private final Map<String, String> owners = new HashMap<>();
+
+    private final ForgottenRows forgotten;
 
     RunningOperator(
             TaskContext context,
@@ -42,7 +51,9 @@ final class RunningOperator implements Operator {
             GroupQuery query,
             QueryState state,
             Map<String, String> stored,
-            ResultWriter writer) {
+            ResultWriter writer,
+            ForgottenRows forgotten) {
+        this.forgotten = forgotten;
         this.query = query;
         this.state = state;
         this.writer = writer;
@@ -57,7 +68,7 @@ final class RunningOperator implements Operator {
                         StateKeys.RUNNING_PREFIX);
         for (KeyedEntries.Keyed group : groups.all()) {
             if (group.values().getLast() instanceof String key) {
-                outputKeys.add(key);
+                owners.put(key, group.stateKey());
             }
         }
     }
@@ -75,14 +86,16 @@ final class RunningOperator implements Operator {
         List<Partial> partials = aggregation.single(row, timeMillis);
         Object outputKey = null;
         KeyedEntries.Keyed group = groups.get(stateKey);
-        if (group != null) {
+        if (group != null && !groups.isExpired(group, timeMillis)) {
             List<?> stored = group.values();
-            if (!groups.isExpired(group, timeMillis)) {
-                outputKey = stored.getLast();
-                partials = aggregation.add(aggregation.decode(stored), partials);
-            } else if (stored.getLast() instanceof String released) {
-                outputKeys.remove(released);
-                state.onRollback(() -> outputKeys.add(released));
+            outputKey = stored.getLast();
+            partials = aggregation.add(aggregation.decode(stored), partials);
+        } else {
+            if (group != null) {
+                state.onRollback(forget(group));
+            }
+            if (begun.add(stateKey)) {
+                state.onRollback(() -> begun.remove(stateKey));
             }
         }
         Aggregation.checkedSize(key, partials);
@@ -92,12 +105,26 @@ final class RunningOperator implements Operator {
         }
     }
 
+    /** Releases the row of an expired group, and returns the step that undoes this. */
+    private Runnable forget(KeyedEntries.Keyed group) {
+        if (!(group.values().getLast() instanceof String key)) {
+            return () -> {};
+        }
+        owners.remove(key);
+        Runnable undo = forgotten.add(key);
+        return () -> {
+            undo.run();
+            owners.put(key, group.stateKey());
+        };
+    }
+
     @Override
     public void flush() {
         for (String stateKey : changed) {
             emit(requireNonNull(groups.get(stateKey)));
         }
         changed.clear();
+        begun.clear();
     }
 
     /** A group that fails has no row, because its earlier one would be out of date. */
@@ -110,35 +137,58 @@ final class RunningOperator implements Operator {
         String oldKey = (String) stored.getLast();
         String newKey = null;
         try {
-            newKey = emitResult(row, oldKey);
+            newKey = emitResult(row, group.stateKey());
         } catch (IllegalArgumentException e) {
             results.fail(row, String.valueOf(e.getMessage()));
+        }
+        if (newKey == null && begun.contains(group.stateKey())) {
+            deleteForgottenRow(row);
         }
         if (!Objects.equals(oldKey, newKey)) {
             if (oldKey != null) {
                 writer.emit(results.tombstone(row, oldKey));
-                outputKeys.remove(oldKey);
+                owners.remove(oldKey);
             }
             groups.rewrite(group, encode(partials, newKey));
         }
     }
 
+    /** Deletes the row that a group without a result may have left before it expired. */
+    private void deleteForgottenRow(GroupRow row) {
+        String key;
+        try {
+            key = Texts.decode(results.key(row), "the key");
+        } catch (IllegalArgumentException noKey) {
+            return; // HAVING may exist to exclude the groups whose key cannot be computed.
+        }
+        if (key != null && !owners.containsKey(key) && forgotten.mayContain(key)) {
+            writer.emit(results.tombstone(row, key));
+        }
+    }
+
     /** Returns the key of the emitted result, or null if HAVING drops the group. */
-    private @Nullable String emitResult(GroupRow row, @Nullable String oldKey) {
+    private @Nullable String emitResult(GroupRow row, String stateKey) {
         SourceRecord result = results.result(row);
         if (result == null) {
             return null;
         }
         String key = Texts.decode(result.key(), "the key");
-        if (key == null || (!key.equals(oldKey) && outputKeys.contains(key))) {
+        String owner = key == null ? null : owners.get(key);
+        if (key == null || (owner != null && !owner.equals(stateKey))) {
             throw new IllegalArgumentException(
-                    "its key is NULL or that of another group; set an "
+                    (owner == null
+                                    ? "its key is NULL"
+                                    : "its key '"
+                                            + key
+                                            + "' is that of another group, "
+                                            + StateKeys.group(owner))
+                            + "; set an "
                             + QuerySettings.OUTPUT_KEY
                             + " that differs for all groups");
         }
         StateKeys.checkedSize(key, QuerySettings.OUTPUT_KEY);
         writer.emit(result);
-        outputKeys.add(key);
+        owners.put(key, stateKey);
         return key;
     }
 
@@ -146,8 +196,7 @@ final class RunningOperator implements Operator {
     @Override
     public void expire(long timestampMillis) {
         flush(); // A full state may expire a group that has changed in this batch.
-        groups.expire(
-                timestampMillis, group -> outputKeys.remove((String) group.values().getLast()));
+        groups.expire(timestampMillis, this::forget);
     }
 
     private static List<?> encode(List<Partial> partials, @Nullable Object outputKey) {

@@ -21,6 +21,12 @@ final class StateKeys {
     static final String RUNNING_PREFIX = "r";
     static final String HISTORY_PREFIX = "h";
 
+    /**
+     * Begins the blocks of {@link ForgottenRows}. They have the prefix and the value format of a
+     * history, so release 0.8.0 deletes them as those of a call that the query no longer has.
+     */
+    static final String FORGOTTEN_PREFIX = HISTORY_PREFIX + "#";
+
     /** The limit on the values of one key together, and on one stored value, as JSON. */
     private static final int MAX_VALUE_BYTES = 1_024;
 

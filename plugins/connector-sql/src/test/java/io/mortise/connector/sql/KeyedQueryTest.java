@@ -168,15 +168,34 @@ class KeyedQueryTest {
     }
 
     @Test
-    void theResultOfAForgottenGroupStaysUntilItHasANewOne() throws Exception {
+    void theResultOfAForgottenGroupStaysUntilItBeginsAgain() throws Exception {
         var run =
                 new QueryRun(TOTALS, "output.value=s", "state.ttl.ms=1000")
                         .send(1, "[7,1]", "[8,1]");
-        run.idle(2_000, true)
-                .send(5_000, "[7,-1]")
-                .send(5_000, "[8,-1]")
-                .send(5_000, "[7,3]", "[8,3]");
-        assertThat(run.keyedResults()).containsExactly("7 1", "8 1", "7 2", "8 2");
+        run.idle(2_000, true).send(5_000, "[7,-1]");
+        assertThat(run.keyedResults()).containsExactly("7 1", "8 1", "7 null");
+        assertThat(run.state()).doesNotContainKey("r[8]");
+        run.restart();
+        run.send(5_000, "[8,-1]", "[9,-1]").send(5_000, "[8,0]").send(5_000, "[7,3]", "[8,3]");
+        assertThat(run.keyedResults()).containsExactly("7 1", "8 1", "7 null", "8 null", "7 2", "8 2");
+    }
+
+    @Test
+    void aGroupThatBeginsAgainDeletesNoRowOfAnotherGroup() throws Exception {
+        var run = new QueryRun(TOTALS, "output.value=s", "state.ttl.ms=1000").send(1, "[7,1]");
+        run.idle(2_000, true).send(5_000, "[8,-1]").send(5_000, "[\"7\",2]").send(5_000, "[7,-1]");
+        assertThat(run.keyedResults()).containsExactly("7 1", "7 2");
+    }
+
+    @Test
+    void forgottenRowsTakeLittleStateInTheFormatOfHistories() throws Exception {
+        var run = new QueryRun("SELECT count(*) FROM input GROUP BY payload", "state.ttl.ms=1000");
+        run.send(1, numbers(0, 2_000)).send(5_000, "-1").idle(1_200, true);
+        assertThat(run.state().keySet()).filteredOn(it -> !it.startsWith("h#")).containsOnly("layout", "r[-1]");
+        assertThat(run.state().entrySet())
+                .filteredOn(it -> it.getKey().startsWith("h#"))
+                .hasSize(64)
+                .allMatch(it -> it.getValue().matches("0\\[\"[^\"]{1,172}\"]"));
     }
 
     @Test
@@ -185,6 +204,14 @@ class KeyedQueryTest {
         run.restart();
         assertThat(run.send(1, "[\"7\",2]").keyedResults()).containsExactly("7 1");
         assertThat(run.values("out.failed")).singleElement().asString().contains("another group");
+    }
+
+    @Test
+    void theErrorOfASharedKeyNamesBothGroups() throws Exception {
+        var run = new QueryRun(TOTALS, "errors.tolerance=none").send(1, "[7,1]");
+        run.restart();
+        assertThatThrownBy(() -> run.send(1, "[\"7\",2]"))
+                .hasMessageContaining("for the group [\"7\"]: its key '7' is that of another group, [7];");
     }
 
     @Test

@@ -127,7 +127,8 @@ final class Tables {
 
     /**
      * Returns the key under which a record is found. Change capture writes keys as JSON, so {@code
-     * {"id":7}}, {@code "7"} and {@code 7} are the same key.
+     * {"id":7}}, {@code "7"} and {@code 7} are the same key. MongoDB's ObjectId counts as its
+     * hexadecimal text.
      */
     static String key(String recordKey) {
         if (!recordKey.startsWith("{") && !recordKey.startsWith("\"")) {
@@ -157,6 +158,8 @@ final class Tables {
     private static String text(@Nullable Object column) {
         return switch (column) {
             case String text -> text;
+            case Map<?, ?> bson when bson.size() == 1 && bson.get("$oid") instanceof String hex ->
+                    hex;
             case Double real -> Casts.text(Values.normalized(real));
             case VerbatimNumber number when number.doubleValue() == 0 -> "0";
             case null, default -> JsonWriter.text(column);

@@ -244,6 +244,8 @@ class KeyedQueryTest {
                     0 | parse_json('0.0')
                     {"id":7} | '7'
                     {"id":7} | '{"id": 7}'
+                    {"_id": {"$oid": "65f1c0ffee0123456789abcd"}} | '65f1c0ffee0123456789abcd'
+                    {"_id": {"$oid": "65f1"}} | '{"_id":{"$oid":"65f1"}}'
                     "a/b" | 'a/b'
                     {not JSON | '{not JSON'
                     {"id":18446744073709551615} | 18446744073709551615

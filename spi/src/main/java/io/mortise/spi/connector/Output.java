@@ -49,6 +49,13 @@ public interface Output {
     void increment(String counter);
 
     /**
+     * Reports a likely mistake that does not stop the task. The log and the connector's status show
+     * the first such message, until the task is replaced. Later ones are ignored, so a task may
+     * call this for each record. A trial run shows none.
+     */
+    default void warn(String message) {}
+
+    /**
      * Returns an immutable copy of the state as of the last commit. A large state is decoded as it
      * is read. A task should not keep the map, which holds on to memory that later commits free.
      */

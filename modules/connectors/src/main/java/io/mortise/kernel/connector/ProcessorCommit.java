@@ -82,7 +82,16 @@ final class ProcessorCommit implements AutoCloseable {
         counters.forEach(counts::register);
         counts.register(EMITTED);
         this.countsEmitted = !counters.contains(EMITTED);
-        this.output = new ProcessorOutput(group, connector, state, tables, this::placeAll);
+        this.output =
+                new ProcessorOutput(group, connector, state, tables, this::placeAll, this::warn);
+    }
+
+    private void warn(String message) {
+        if (!progress.hasPluginWarning()) {
+            String shown = TaskThread.readable(group.settings().redaction().apply(message));
+            LOG.warn("Connector {}: {}", definition.name(), shown);
+            progress.pluginWarning(shown);
+        }
     }
 
     ProcessorOutput output() {

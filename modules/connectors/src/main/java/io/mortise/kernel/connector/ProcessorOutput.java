@@ -39,6 +39,7 @@ final class ProcessorOutput implements Output, AutoCloseable {
     private final Reservation memory;
 
     private final Consumer<List<SourceRecord>> admission;
+    private final Consumer<String> warnings;
     private List<SourceRecord> emitted = new ArrayList<>();
     private long pendingBytes;
     private Input input = Input.MORE;
@@ -57,13 +58,15 @@ final class ProcessorOutput implements Output, AutoCloseable {
      * Creates an output.
      *
      * @param admission receives the records of each call, and throws to refuse them all
+     * @param warnings receives the messages of {@link #warn}
      */
     ProcessorOutput(
             TaskGroup group,
             ProcessorConnector connector,
             ProcessorState state,
             ProcessorTables tables,
-            Consumer<List<SourceRecord>> admission) {
+            Consumer<List<SourceRecord>> admission,
+            Consumer<String> warnings) {
         this.topics = List.copyOf(connector.outputs(group.settings().connector()));
         this.counters = List.copyOf(connector.counters(group.settings().connector()));
         this.memory =
@@ -73,6 +76,7 @@ final class ProcessorOutput implements Output, AutoCloseable {
         this.tables = tables;
         this.state = state;
         this.admission = admission;
+        this.warnings = warnings;
     }
 
     @Override
@@ -118,6 +122,11 @@ final class ProcessorOutput implements Output, AutoCloseable {
                     counter + " is not among the processor's counters " + counters);
         }
         increments.merge(counter, 1L, Long::sum);
+    }
+
+    @Override
+    public void warn(String message) {
+        warnings.accept(message);
     }
 
     @Override

@@ -35,7 +35,7 @@ final class ProcessorTrial {
         this.connector = connector;
         this.context = context;
         this.state = new ProcessorState(group, connector);
-        this.output = new ProcessorOutput(group, connector, state, tables, _ -> {});
+        this.output = new ProcessorOutput(group, connector, state, tables, _ -> {}, _ -> {});
         context.output(output);
     }
 

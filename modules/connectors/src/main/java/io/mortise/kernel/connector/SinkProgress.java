@@ -27,6 +27,7 @@ final class SinkProgress {
     private volatile String orderWarning = "";
     private volatile String retentionWarning = "";
     private volatile String tableWarning = "";
+    private volatile String pluginWarning = "";
 
     SinkProgress(TaskCounts counts, RejectedRecords rejected, SinkBacklog backlog) {
         this.backlog = backlog;
@@ -109,6 +110,15 @@ final class SinkProgress {
         tableWarning = warning;
     }
 
+    /** Reports the warning of a processor. It stays until the task is replaced. */
+    void pluginWarning(String warning) {
+        pluginWarning = warning;
+    }
+
+    boolean hasPluginWarning() {
+        return !pluginWarning.isEmpty();
+    }
+
     /** Returns what the status shows if there is no error. May be empty. */
     String notice() {
         return Stream.concat(
@@ -116,7 +126,7 @@ final class SinkProgress {
                         readers.stream().map(SinkReader::publisherWarning))
                 .filter(it -> !it.isEmpty())
                 .findFirst()
-                .orElse("");
+                .orElse(pluginWarning);
     }
 
     /** Returns the requested dead-letter replay, or null if there is none. */

@@ -389,7 +389,7 @@ final class TaskThread {
     }
 
     /** Reduces an error to one line of limited length, because libraries quote raw responses. */
-    private static String readable(String error) {
+    static String readable(String error) {
         String line = error.replaceAll("\\s+", " ").replaceAll("\\p{Cc}", "?");
         return line.length() <= LONGEST_ERROR ? line : line.substring(0, LONGEST_ERROR) + "...";
     }

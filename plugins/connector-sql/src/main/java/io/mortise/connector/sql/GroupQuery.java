@@ -10,6 +10,8 @@ import java.util.List;
  * @param arguments the argument of each aggregate
  * @param grouping describes the windows and the expressions that assign a row to its groups
  * @param aggregateTexts the canonical text of each aggregate
+ * @param mayMixHistories true if a call has its history by key only by default, and the query
+ *     groups by something else
  */
 record GroupQuery(
         InputPlan input,
@@ -22,6 +24,7 @@ record GroupQuery(
         Projection<GroupRow> projection,
         String grouping,
         List<String> aggregateTexts,
+        boolean mayMixHistories,
         boolean filters)
         implements Query {
     /** Describes everything on which the meaning of the groups' state depends. */

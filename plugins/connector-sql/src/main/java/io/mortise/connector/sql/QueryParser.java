@@ -42,6 +42,7 @@ final class QueryParser {
      * @param excluded the fields that {@code *} leaves out
      * @param columns the other selected expressions by their names, in order
      * @param unnested the arrays of UNNEST by the names of their elements, in order
+     * @param omitsOver true if a {@link HistoryFunction} is called without OVER
      */
     record Parsed(
             @Nullable Term star,
@@ -50,7 +51,8 @@ final class QueryParser {
             Map<String, Term> unnested,
             @Nullable Term where,
             List<Term> groups,
-            @Nullable Term having) {}
+            @Nullable Term having,
+            boolean omitsOver) {}
 
     private interface Rule<T> {
         T parse(CCJSqlParser parser) throws ParseException;
@@ -149,7 +151,8 @@ final class QueryParser {
                         unnested,
                         optional(select.getWhere()),
                         groups == null ? List.of() : groups.stream().map(terms::read).toList(),
-                        optional(select.getHaving()));
+                        optional(select.getHaving()),
+                        terms.omitsOver());
         requireOnly(
                 "SELECT "
                         + items

@@ -68,10 +68,16 @@ final class QueryPlanner {
     }
 
     private SelectQuery select() {
-        Projection<InputRow> projection = projection(records);
+        Term key = optional(QuerySettings.OUTPUT_KEY);
+        Projection<InputRow> projection = projection(records, key);
         InputPlan input = records.plan(condition(records, statement.where()));
         return new SelectQuery(
-                input, tables.names(), projection, new CopiedFields(statement), filters());
+                input,
+                tables.names(),
+                projection,
+                new CopiedFields(statement),
+                key != null && records.variesByRow(key),
+                filters());
     }
 
     private GroupQuery grouped() {
@@ -87,7 +93,7 @@ final class QueryPlanner {
                         .filter(it -> !(windowed && GroupCompiler.isWindowBound(it)))
                         .toList();
         var results = new GroupCompiler(tables, records, groups, windowed);
-        Projection<GroupRow> projection = projection(results);
+        Projection<GroupRow> projection = projection(results, optional(QuerySettings.OUTPUT_KEY));
         Evaluator<GroupRow> having = condition(results, statement.having());
         List<Term> calls = results.aggregates();
         Term time =
@@ -116,6 +122,8 @@ final class QueryPlanner {
                         + " groups "
                         + canonical(groups),
                 calls.stream().map(Term::canonical).toList(),
+                statement.omitsOver()
+                        && !groups.stream().allMatch(it -> it.is(Term.Kind.COLUMN, "key")),
                 windowed || filters());
     }
 
@@ -123,12 +131,8 @@ final class QueryPlanner {
         return statement.where() != null || statement.having() != null;
     }
 
-    private <R> Projection<R> projection(TermCompiler<R> compiler) {
-        return new Projection<>(
-                compiler,
-                statement,
-                optional(QuerySettings.OUTPUT_KEY),
-                optional(QuerySettings.OUTPUT_VALUE));
+    private <R> Projection<R> projection(TermCompiler<R> compiler, @Nullable Term key) {
+        return new Projection<>(compiler, statement, key, optional(QuerySettings.OUTPUT_VALUE));
     }
 
     private static String canonical(List<Term> terms) {

@@ -27,6 +27,11 @@ final class QueryTask extends RecordProcessor {
     /** A batch is split at this much output, well before the broker's limit on one commit. */
     private static final long MAX_BATCH_BYTES = 40 << 20;
 
+    private static final String MIXED_HISTORIES_WARNING =
+            "lag, latest and changed keep one history for each key, not for each group, so groups"
+                + " that share a key see each other's values. Add OVER (PARTITION BY ...) with the"
+                + " expressions of GROUP BY, or OVER (PARTITION BY key) if this is intended";
+
     private final TaskContext context;
     private final Clock clock;
     private final Query query;
@@ -68,6 +73,9 @@ final class QueryTask extends RecordProcessor {
                             + ": upgrade all nodes of the cluster");
         }
         Map<String, String> stored = context.output().state();
+        if (query instanceof GroupQuery grouped && grouped.mayMixHistories()) {
+            context.output().warn(MIXED_HISTORIES_WARNING);
+        }
         var writer = new ResultWriter(context.output());
         var history =
                 new KeyHistory(
@@ -82,7 +90,7 @@ final class QueryTask extends RecordProcessor {
         var forgotten = new ForgottenRows(state, stored);
         Operator operator =
                 switch (query) {
-                    case SelectQuery select -> new SelectOperator(settings, select, writer);
+                    case SelectQuery select -> new SelectOperator(context, select, writer);
                     case GroupQuery grouped when QuerySettings.isWindowed(settings) ->
                             new WindowOperator(
                                     context,
@@ -94,7 +102,8 @@ final class QueryTask extends RecordProcessor {
                                     partitions,
                                     reconnect);
                     case GroupQuery grouped ->
-                            new RunningOperator(context, clock, grouped, state, stored, writer, forgotten);
+                            new RunningOperator(
+                                    context, clock, grouped, state, stored, writer, forgotten);
                 };
         pipeline =
                 new Pipeline(

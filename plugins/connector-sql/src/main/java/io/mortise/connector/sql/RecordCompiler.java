@@ -66,6 +66,13 @@ final class RecordCompiler extends TermCompiler<InputRow> {
                 || metadata(term) != null;
     }
 
+    /** Returns true if a term uses an element of UNNEST or a history. */
+    boolean variesByRow(Term term) {
+        return elementSlot(term) >= 0
+                || term.is(Term.Kind.OPERATOR, Term.OVER)
+                || term.arguments().stream().anyMatch(this::variesByRow);
+    }
+
     /** Returns the names that lead to a field of the payload, or null for any other term. */
     static @Nullable List<String> payloadPath(Term term) {
         List<String> path = new ArrayList<>();

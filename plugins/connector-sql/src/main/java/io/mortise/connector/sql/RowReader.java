@@ -4,6 +4,8 @@ package io.mortise.connector.sql;
 
 import io.mortise.spi.connector.SinkRecord;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,6 +16,7 @@ final class RowReader {
     private final InputPlan plan;
     private final KeyHistory history;
     private int elements;
+    private boolean hasRow;
 
     RowReader(InputPlan plan, KeyHistory history) {
         this.plan = plan;
@@ -23,11 +26,25 @@ final class RowReader {
     /** Calls an action for each row. A row is valid only during that call. */
     void forEach(SinkRecord record, Consumer<InputRow> action) {
         elements = 0;
+        hasRow = false;
         unnest(new InputRow(record, plan), 0, action);
+    }
+
+    /**
+     * Returns a row whose elements are NULL if the record is a tombstone in which UNNEST has found
+     * no row, and that row passes WHERE. It enters no history. Must follow {@link #forEach}.
+     */
+    @Nullable InputRow deletion(SinkRecord record) {
+        if (hasRow || record.value() != null || record.key() == null) {
+            return null;
+        }
+        var row = new InputRow(record, plan);
+        return Values.isTrue(plan.where().evaluate(row)) ? row : null;
     }
 
     private void unnest(InputRow row, int slot, Consumer<InputRow> action) {
         if (slot == plan.arrays().size()) {
+            hasRow = true;
             history.apply(row);
             // A probe changes the result of WHERE, which must not hide a fault of the row itself.
             if (Values.isTrue(plan.where().evaluate(row)) || history.isProbing()) {

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.sql;
 
-import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,15 +17,23 @@ final class SelectOperator implements Operator {
     /** The limit on several results of one record together. */
     private static final int MAX_RECORD_BYTES = 16 << 20;
 
+    private static final String UNKNOWN_KEY_WARNING =
+            "a tombstone was dropped, so the results of the deleted record remain: "
+                    + QuerySettings.OUTPUT_KEY
+                    + " needs an element of UNNEST or the payload, which a tombstone lacks. Compute"
+                    + " it from key, or skip deletions with WHERE payload IS NOT NULL";
+
+    private final TaskContext context;
     private final SelectQuery query;
     private final ResultWriter writer;
     private final String topic;
     private long recordBytes;
 
-    SelectOperator(Settings settings, SelectQuery query, ResultWriter writer) {
+    SelectOperator(TaskContext context, SelectQuery query, ResultWriter writer) {
+        this.context = context;
         this.query = query;
         this.writer = writer;
-        this.topic = settings.text(QuerySettings.OUTPUT_TOPIC);
+        this.topic = context.settings().text(QuerySettings.OUTPUT_TOPIC);
     }
 
     @Override
@@ -42,7 +52,41 @@ final class SelectOperator implements Operator {
                                         + " MB");
                     }
                 });
+        InputRow deletion = rows.deletion(record);
+        if (deletion != null) {
+            return prepareDeletion(deletion);
+        }
         return results.isEmpty() ? () -> {} : () -> writer.emitAll(results);
+    }
+
+    /**
+     * Passes on a tombstone that has no elements for UNNEST. If the keys of its results are
+     * unknown, the input's key is no substitute: it could be the key of another record's result.
+     */
+    private Runnable prepareDeletion(InputRow row) {
+        SinkRecord record = row.record();
+        byte[] key = deletedKey(row);
+        if (key == null) {
+            return () -> context.output().warn(UNKNOWN_KEY_WARNING);
+        }
+        var tombstone =
+                new SourceRecord(
+                        topic,
+                        -1,
+                        record.timestampMillis(),
+                        key,
+                        null,
+                        query.input().copiedHeaders(record),
+                        null);
+        return () -> writer.emit(tombstone);
+    }
+
+    private byte @Nullable [] deletedKey(InputRow row) {
+        try {
+            return query.keyVariesByRow() ? null : query.projection().key(row, row.record().key());
+        } catch (IllegalArgumentException needsPayload) {
+            return null;
+        }
     }
 
     private SourceRecord result(InputRow row) {

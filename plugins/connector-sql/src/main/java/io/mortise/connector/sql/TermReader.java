@@ -56,6 +56,7 @@ final class TermReader {
 
     private final SqlText source;
     private int depth;
+    private boolean omitsOver;
 
     /** The offset of the latest node that had one. JSqlParser does not locate all nodes. */
     private int lastOffset;
@@ -68,6 +69,11 @@ final class TermReader {
         return node instanceof ASTNodeAccess access && access.getASTNode() != null
                 ? access.getASTNode().jjtGetFirstToken().absoluteBegin - 1
                 : otherwise;
+    }
+
+    /** Returns true if a {@link HistoryFunction} without OVER has been read. */
+    boolean omitsOver() {
+        return omitsOver;
     }
 
     Term read(Expression expression) {
@@ -270,6 +276,7 @@ final class TermReader {
                 call.getName() + "(" + text(parameters) + ")" + (path == null ? "" : "." + path));
         if (HistoryFunction.of(term) != null) {
             term = operator(Term.OVER, List.of(term, column("key")));
+            omitsOver = true;
         }
         return path == null ? term : column(term, path);
     }

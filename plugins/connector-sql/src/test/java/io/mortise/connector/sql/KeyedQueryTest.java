@@ -73,6 +73,25 @@ class KeyedQueryTest {
         assertThat(run.edit(sql).send(2, "\"shut\"").records()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    lag(payload.kwh) | GROUP BY payload.meter | 1
+                    lag(payload.kwh) | GROUP BY key, payload.meter | 1
+                    lag(payload.kwh) | GROUP BY key | 0
+                    lag(payload.kwh) | '' | 0
+                    lag(payload.kwh) OVER (PARTITION BY key) | GROUP BY payload.meter | 0
+                    payload.kwh | GROUP BY payload.meter | 0
+                    """)
+    void groupsThatMayShareAHistoryAreWarnedOf(String argument, String groups, int warnings)
+            throws Exception {
+        assertThat(new QueryRun("SELECT sum(" + argument + ") FROM input " + groups).warnings())
+                .hasSize(warnings)
+                .allMatch(it -> it.contains("PARTITION BY"));
+    }
+
     @Test
     void keysExpireByTheTimeOfTheRecords() throws Exception {
         var run =
@@ -177,7 +196,8 @@ class KeyedQueryTest {
         assertThat(run.state()).doesNotContainKey("r[8]");
         run.restart();
         run.send(5_000, "[8,-1]", "[9,-1]").send(5_000, "[8,0]").send(5_000, "[7,3]", "[8,3]");
-        assertThat(run.keyedResults()).containsExactly("7 1", "8 1", "7 null", "8 null", "7 2", "8 2");
+        assertThat(run.keyedResults())
+                .containsExactly("7 1", "8 1", "7 null", "8 null", "7 2", "8 2");
     }
 
     @Test
@@ -191,7 +211,9 @@ class KeyedQueryTest {
     void forgottenRowsTakeLittleStateInTheFormatOfHistories() throws Exception {
         var run = new QueryRun("SELECT count(*) FROM input GROUP BY payload", "state.ttl.ms=1000");
         run.send(1, numbers(0, 2_000)).send(5_000, "-1").idle(1_200, true);
-        assertThat(run.state().keySet()).filteredOn(it -> !it.startsWith("h#")).containsOnly("layout", "r[-1]");
+        assertThat(run.state().keySet())
+                .filteredOn(it -> !it.startsWith("h#"))
+                .containsOnly("layout", "r[-1]");
         assertThat(run.state().entrySet())
                 .filteredOn(it -> it.getKey().startsWith("h#"))
                 .hasSize(64)
@@ -211,7 +233,8 @@ class KeyedQueryTest {
         var run = new QueryRun(TOTALS, "errors.tolerance=none").send(1, "[7,1]");
         run.restart();
         assertThatThrownBy(() -> run.send(1, "[\"7\",2]"))
-                .hasMessageContaining("for the group [\"7\"]: its key '7' is that of another group, [7];");
+                .hasMessageContaining(
+                        "for the group [\"7\"]: its key '7' is that of another group, [7];");
     }
 
     @Test

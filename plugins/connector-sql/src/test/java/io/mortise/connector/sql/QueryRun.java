@@ -39,6 +39,7 @@ final class QueryRun implements TaskContext, Output {
     private final List<SourceRecord> committed = new ArrayList<>();
     private final List<String> rejections = new ArrayList<>();
     private final List<String> increments = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private Map<String, String> pendingState = new HashMap<>();
     private Map<String, String> state = Map.of();
     private List<SinkPartition> partitions = List.of(new SinkPartition("factory", 2));
@@ -227,6 +228,15 @@ final class QueryRun implements TaskContext, Output {
 
     List<String> rejections() {
         return rejections;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    @Override
+    public void warn(String message) {
+        warnings.add(message);
     }
 
     List<String> increments() {

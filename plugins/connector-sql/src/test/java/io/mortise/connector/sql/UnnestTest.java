@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.spi.connector.PartialWriteException;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,28 @@ class UnnestTest {
         run.send(9_000, "[2500,1,2,3]", "[4,5,2600]");
         assertThat(run.end().values("out")).containsExactly("3", "2");
         assertThat(run.values("out.late")).containsExactly("[4,5,2600]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true | output.value=item | line1/temp null | 0
+                    item > 0 OR payload IS NULL | output.key=level(2) | line1 null | 0
+                    payload IS NOT NULL | output.key=item | | 0
+                    true | output.key=concat(key, n) | | 1
+                    true | output.key=payload[1] | | 1
+                    """)
+    void aTombstoneIsPassedOnIfItsKeyIsKnown(
+            String condition, String setting, @Nullable String result, int warnings)
+            throws Exception {
+        var run = new QueryRun("SELECT item AS n" + ITEMS + " WHERE " + condition, setting);
+        run.put(1, (byte[]) null);
+        assertThat(run.send(1, "[]", "null", "").keyedResults())
+                .isEqualTo(result == null ? List.of() : List.of(result));
+        assertThat(run.warnings()).hasSize(warnings).allMatch(it -> it.contains("output.key"));
+        assertThat(run.rejections()).isEmpty();
     }
 
     @Test

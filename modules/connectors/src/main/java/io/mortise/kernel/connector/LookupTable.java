@@ -3,10 +3,13 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
+import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.RetriableException;
 
@@ -40,22 +43,38 @@ final class LookupTable {
     private TableRows rows;
     private long readAheadBytes;
 
+    /** The next batch must see the records with lower stamps. */
+    private long inputStamp = OrderStamp.NONE;
+
     /** The progress in one partition. */
     private static final class Cursor {
         private final SinkReader reader;
+        private final PartitionOrder order;
         private final int leaderEpoch;
         private final long startOffset;
 
         /** The offset up to which the next batch must see the records. */
         private long targetOffset;
 
+        /** True if records that precede the input are not committed, so the target is too low. */
+        private boolean awaitsCommit;
+
         private long bufferedBytes;
 
-        Cursor(SinkReader reader) {
+        Cursor(SinkReader reader, PartitionOrder order, long inputStamp) {
             this.reader = reader;
+            this.order = order;
             this.leaderEpoch = reader.partition().leaderEpoch();
             this.startOffset = reader.position().offset();
-            this.targetOffset = reader.partition().highWatermark();
+            markEnd(inputStamp);
+        }
+
+        /**
+         * Asks for the pending stamp first, so that a batch that commits in between is not missed.
+         */
+        void markEnd(long inputStamp) {
+            awaitsCommit = order.firstPending(Visibility.COMMITTED) < inputStamp;
+            targetOffset = reader.partition().highWatermark();
         }
 
         /** Returns false if records that were read may have been truncated or deleted. */
@@ -99,9 +118,13 @@ final class LookupTable {
         return rows.get(key);
     }
 
-    /** Makes {@link #read} aim for the records that are stored now. */
-    void markEnd() {
-        cursors.forEach(it -> it.targetOffset = it.reader.partition().highWatermark());
+    /**
+     * Makes {@link #read} aim for the records that are stored now, and for those that were appended
+     * before a stamp but are not committed yet.
+     */
+    void markEnd(long stamp) {
+        inputStamp = stamp;
+        cursors.forEach(it -> it.markEnd(stamp));
     }
 
     /**
@@ -146,7 +169,9 @@ final class LookupTable {
                                     null,
                                     null,
                                     group.copyGuard(),
-                                    fetchBytes)));
+                                    fetchBytes),
+                            group.services().order().of(topic, i),
+                            inputStamp));
         }
         return "";
     }
@@ -154,10 +179,15 @@ final class LookupTable {
     /**
      * Applies the committed records up to the marked end.
      *
-     * @return a description of the open transaction that precedes that end, or an empty string
+     * @return a description of the uncommitted records that precede that end, or an empty string
      * @throws RefusedException if the rows do not fit into memory
      */
     String read(BooleanSupplier cancelled) throws RetriableException, IOException {
+        for (Cursor cursor : cursors) {
+            if (cursor.awaitsCommit) {
+                cursor.markEnd(inputStamp);
+            }
+        }
         var merge =
                 new PriorityQueue<Cursor>(
                         Comparator.comparingLong(it -> it.reader.peek().mergeKey()));
@@ -172,6 +202,9 @@ final class LookupTable {
             if (fill(cursor)) {
                 merge.add(cursor);
             }
+        }
+        if (cursors.stream().anyMatch(it -> it.awaitsCommit)) {
+            return "waiting for earlier records of table " + name + " to become durable";
         }
         return cursors.stream().anyMatch(Cursor::isBehind)
                 ? "waiting for an open transaction in table " + name

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.ProcessorConnector;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -21,7 +23,9 @@ import java.util.function.Consumer;
  *
  * <p>A task catches up after it has read a batch. A row that was committed before a record of that
  * batch was written is then below the table's high watermark. Its commit marker may still be
- * missing, so the task waits for the transactions that are open below that offset.
+ * missing, so the task waits for the transactions that are open below that offset. It also waits
+ * for the rows that have a lower order stamp than its input, because an input with a weaker
+ * durability becomes readable before a row that its publisher sent earlier.
  */
 final class ProcessorTables implements AutoCloseable {
     private static final long MAX_POLL_MILLIS = 250;
@@ -59,11 +63,16 @@ final class ProcessorTables implements AutoCloseable {
     /**
      * Blocks until the tables have all records that are stored now, or the task is asked to stop.
      *
+     * @param inputs the readers of the task's batch
      * @return false if the task is asked to stop, in which case the tables may be incomplete
      */
-    boolean catchUp(TaskThread thread, SinkProgress progress)
+    boolean catchUp(List<SinkReader> inputs, TaskThread thread, SinkProgress progress)
             throws RetriableException, IOException {
-        tables.values().forEach(LookupTable::markEnd);
+        if (tables.isEmpty()) {
+            return true;
+        }
+        long stamp = inputs.stream().mapToLong(SinkReader::lastStamp).max().orElse(OrderStamp.NONE);
+        tables.values().forEach(it -> it.markEnd(stamp));
         for (LookupTable table : tables.values()) {
             await(table, thread, progress);
             if (thread.stopping()) {
@@ -77,7 +86,8 @@ final class ProcessorTables implements AutoCloseable {
             throws RetriableException, IOException {
         for (long millis = 1; !thread.stopping(); millis = Math.min(2 * millis, MAX_POLL_MILLIS)) {
             String obstacle = table.open();
-            if (obstacle.isEmpty()) {
+            boolean open = obstacle.isEmpty();
+            if (open) {
                 obstacle = table.read(thread::stopping);
             } else {
                 thread.waiting();
@@ -89,7 +99,9 @@ final class ProcessorTables implements AutoCloseable {
                 }
                 return;
             }
-            progress.delay(group.settings().redaction().apply(obstacle));
+            if (!open || millis == MAX_POLL_MILLIS) { // A brief wait for a commit is normal.
+                progress.delay(group.settings().redaction().apply(obstacle));
+            }
             thread.drainWakes();
             thread.await(millis);
         }

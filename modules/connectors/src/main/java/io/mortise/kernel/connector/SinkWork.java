@@ -168,7 +168,7 @@ final class SinkWork implements TaskThread.Work {
         thread.lacks(found.lacking());
         trackBacklog(found.partitions());
         try (tables) {
-            if (tables.catchUp(thread, progress)) {
+            if (tables.catchUp(List.of(), thread, progress)) {
                 carry(found.partitions());
             }
         } catch (RetriableException e) {
@@ -251,7 +251,7 @@ final class SinkWork implements TaskThread.Work {
                     && (divergence == null || storedEpochs == group.storesLeaderEpochs())) {
                 SinkBatch batch = gather();
                 long gatheredNanos = context.plugin().clock().nanoTime();
-                if (!tables.catchUp(thread, progress)) {
+                if (!tables.catchUp(opened.all(), thread, progress)) {
                     return; // Finishing would commit the positions after the unprocessed batch.
                 }
                 thread.running();

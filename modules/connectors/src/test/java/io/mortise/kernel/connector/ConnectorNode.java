@@ -10,6 +10,7 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.OpenSecurity;
+import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.FeatureLevel;
@@ -25,6 +26,7 @@ import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
@@ -69,6 +71,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -346,6 +349,20 @@ final class ConnectorNode implements AutoCloseable {
     }
 
     void appendAt(long millis, String topic, int index, String... texts) {
+        append(millis, BatchBuilder::finish, topic, index, texts);
+    }
+
+    /** Appends a text with an order stamp, as an MQTT client does. */
+    void appendStamped(long stamp, String topic, int index, String text) {
+        append(OrderStamp.millisOf(stamp), it -> it.finishStamped(stamp), topic, index, text);
+    }
+
+    PartitionOrder order(String topic, int index) {
+        return connectorServices.order().of(partition(topic, index).topic(), index);
+    }
+
+    private void append(
+            long millis, Consumer<BatchBuilder> finish, String topic, int index, String... texts) {
         Partition partition = partition(topic, index);
         ByteBuf batch = Unpooled.directBuffer();
         var builder = new BatchBuilder();
@@ -354,7 +371,7 @@ final class ConnectorNode implements AutoCloseable {
             builder.append(
                     millis, null, Unpooled.copiedBuffer(text, UTF_8), Unpooled.EMPTY_BUFFER, 0);
         }
-        builder.finish();
+        finish.accept(builder);
         var durable = new CompletableFuture<@Nullable Refusal>();
         Refusal refusal =
                 partition

@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
+import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.Transaction;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SourceRecord;
@@ -107,6 +109,30 @@ class ProcessorTablesTest {
         }
         assertThat(result(1)).isEqualTo(commit ? "transactional" : null);
         assertThat(result(2)).isEqualTo("behind it");
+    }
+
+    @Test
+    void waitsOnlyForPendingRowsThatPrecedeTheInput() throws Exception {
+        create();
+        PartitionOrder table = node.order("devices", 1);
+        table.expect(OrderStamp.ofMillis(2_000), 0);
+        node.appendStamped(OrderStamp.ofMillis(1_000), "in", 0, "1");
+        assertThat(result(0)).isNull();
+
+        node.appendStamped(OrderStamp.ofMillis(3_000), "in", 0, "1");
+        awaitStatus("earlier records of table devices");
+        put(1, row("1", "earlier"));
+        table.follow(PartitionOrder.NOTHING_PENDING);
+        assertThat(result(1)).isEqualTo("earlier");
+    }
+
+    @Test
+    void theStatusShowsTheFirstWarningOfTheTask() {
+        processor.beforeRecord = (record, output) -> output.warn("odd\noffset " + record.offset());
+        node.append("in", 0, "1", "2");
+        create();
+        Await.until("all is committed", () -> node.next("p", "in-0") == 2);
+        assertThat(node.await("p", State.RUNNING).lastError()).endsWith("odd offset 0");
     }
 
     @Test

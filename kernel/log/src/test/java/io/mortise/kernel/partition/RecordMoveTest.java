@@ -308,7 +308,7 @@ final class RecordMoveTest {
     }
 
     @Test
-    void aGenerationThatEndsInAGapIsMovedAndExpires() throws IOException {
+    void aGenerationThatEndsInAGapIsMoved() throws IOException {
         other.extentBatches = 1;
         append(3, "v");
         world.topic.movesTo("other");
@@ -322,7 +322,26 @@ final class RecordMoveTest {
         letTimePass();
         assertMoved(before);
         assertThat(log.generations().getFirst().endOffset()).isEqualTo(6);
-        assertThat(log.extents()).allMatch(it -> it.maxTimestampMillis() >= 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 100})
+    void gapsGetNoSizeAndNoTimestampThatRetentionWouldCount(int extentBatches) throws IOException {
+        other.extentBatches = extentBatches;
+        append(9, LARGE);
+        for (long gap : List.of(0L, 4L, 10L, 14L)) {
+            log.trimming().replace(Objects.requireNonNull(log.storage()), gap, gap + 2, List.of());
+        }
+        letTimePass();
+        List<ByteBuffer> before = batches();
+        long size = log.sizeInBytes();
+
+        requestMove("other");
+        letTimePass();
+
+        assertMoved(before);
+        assertThat(log.sizeInBytes()).isEqualTo(size);
+        assertThat(log.extents()).noneMatch(it -> it.maxTimestampMillis() == 0);
     }
 
     @Test

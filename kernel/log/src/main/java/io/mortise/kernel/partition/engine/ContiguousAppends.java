@@ -15,8 +15,6 @@ import java.util.zip.CRC32C;
  * offsets, so the gaps that compaction has left are filled with empty batches.
  */
 public final class ContiguousAppends {
-    private static final long NO_TIMESTAMP = -1;
-
     private ContiguousAppends() {}
 
     /**
@@ -25,12 +23,6 @@ public final class ContiguousAppends {
      * @param batches borrowed, in ascending order from position to limit
      */
     public static void append(LogStorage log, ByteBuffer batches) throws IOException {
-        append(log, batches, NO_TIMESTAMP);
-    }
-
-    /** Like {@link #append(LogStorage, ByteBuffer)}, with a timestamp for the empty batches. */
-    public static void append(LogStorage log, ByteBuffer batches, long gapTimestamp)
-            throws IOException {
         int at = batches.position();
         while (at < batches.limit()) {
             int end = at;
@@ -43,7 +35,7 @@ public final class ContiguousAppends {
                 next = BatchHeader.lastOffset(batches, end) + 1;
                 end += BatchHeader.sizeInBytes(batches, end);
             }
-            fill(log, base, epoch, gapTimestamp);
+            fill(log, base, epoch);
             log.append(epoch, base, next, batches.slice(at, end - at));
             at = end;
         }
@@ -51,16 +43,10 @@ public final class ContiguousAppends {
 
     /** Appends empty batches until the log reaches the offset {@code end}. */
     public static void fill(LogStorage log, long end, int epoch) throws IOException {
-        fill(log, end, epoch, NO_TIMESTAMP);
-    }
-
-    /** Like {@link #fill(LogStorage, long, int)}, with a timestamp for the empty batches. */
-    public static void fill(LogStorage log, long end, int epoch, long timestamp)
-            throws IOException {
         long from = log.endOffset();
         while (from < end) {
             long next = Math.min(end, from + Integer.MAX_VALUE);
-            log.append(epoch, from, next, withoutRecords(from, next, epoch, timestamp));
+            log.append(epoch, from, next, withoutRecords(from, next, epoch));
             from = next;
         }
     }
@@ -70,10 +56,6 @@ public final class ContiguousAppends {
      * records.
      */
     public static ByteBuffer withoutRecords(long base, long next, int epoch) {
-        return withoutRecords(base, next, epoch, NO_TIMESTAMP);
-    }
-
-    private static ByteBuffer withoutRecords(long base, long next, int epoch, long timestamp) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         batch.putLong(BatchHeader.BASE_OFFSET, base);
         batch.putInt(BatchHeader.LENGTH, BatchHeader.SIZE - BatchHeader.OVERHEAD);
@@ -81,7 +63,7 @@ public final class ContiguousAppends {
         batch.put(BatchHeader.MAGIC, (byte) 2);
         batch.putInt(BatchHeader.LAST_OFFSET_DELTA, (int) (next - base - 1));
         batch.putLong(BatchHeader.BASE_TIMESTAMP, -1);
-        batch.putLong(BatchHeader.MAX_TIMESTAMP, timestamp);
+        batch.putLong(BatchHeader.MAX_TIMESTAMP, -1);
         batch.putLong(BatchHeader.PRODUCER_ID, -1);
         batch.putShort(BatchHeader.PRODUCER_EPOCH, (short) -1);
         batch.putInt(BatchHeader.BASE_SEQUENCE, -1);

@@ -13,6 +13,8 @@ import io.mortise.spi.storage.LogStorage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -24,8 +26,8 @@ final class GenerationCopy {
     /** The appends of clients wait for at most one such chunk. */
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** Retention never deletes an extent without a timestamp, and one may hold only a gap. */
-    private static final long GAP_TIMESTAMP = 0;
+    /** An engine may rewrite a whole extent to remove empty batches, so chunks are collected. */
+    private static final int REPLACE_BYTES = 16 << 20;
 
     /** Batches, and the offset after them or after the gap that ends the log. */
     record Chunk(ByteBuffer batches, long nextOffset) {
@@ -37,6 +39,18 @@ final class GenerationCopy {
                 }
                 return new Chunk(batches.flip(), batches.limit() == 0 ? end : slice.nextOffset());
             }
+        }
+
+        /** Returns true if a gap precedes a batch, given the end of the batch before the first. */
+        boolean hasGap(long previousEnd) {
+            long next = previousEnd;
+            for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                if (BatchHeader.baseOffset(batches, at) != next) {
+                    return true;
+                }
+                next = BatchHeader.lastOffset(batches, at) + 1;
+            }
+            return false;
         }
     }
 
@@ -56,12 +70,22 @@ final class GenerationCopy {
 
     private volatile long copiedBytes;
 
+    /** The end of the last verified batch. */
+    private long verifiedEnd;
+
+    /** The chunks from {@link #filledFrom} on. The first of them has a gap. */
+    private final List<Chunk> filled = new ArrayList<>();
+
+    private long filledFrom;
+    private long filledBytes;
+
     /** Creates a copy to an empty log that starts at the original's {@link #firstOffset}. */
     GenerationCopy(Link original, HostedEngine target, LogStorage log) {
         this.original = original;
         this.target = target;
         this.log = log;
         this.position = original.log().startOffset();
+        this.verifiedEnd = log.endOffset();
     }
 
     /** Returns the offset at which a copy must start. A log may start within a batch. */
@@ -119,11 +143,11 @@ final class GenerationCopy {
                 return;
             }
             ByteBuffer batches = chunk.batches();
-            ContiguousAppends.append(log, batches.asReadOnlyBuffer(), GAP_TIMESTAMP);
+            ContiguousAppends.append(log, batches.asReadOnlyBuffer());
             for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
                 lastEpoch = BatchHeader.leaderEpoch(batches, at);
             }
-            ContiguousAppends.fill(log, chunk.nextOffset(), lastEpoch, GAP_TIMESTAMP);
+            ContiguousAppends.fill(log, chunk.nextOffset(), lastEpoch);
             target.engine().flush();
             target.engine().force();
         } finally {
@@ -133,6 +157,45 @@ final class GenerationCopy {
 
     /** Reads a written chunk back, and advances past it if the target has each of its batches. */
     void verify(Chunk chunk) throws IOException {
+        requireStored(chunk);
+        if (filled.isEmpty()) {
+            filledFrom = verifiedEnd;
+        }
+        if (!filled.isEmpty() || chunk.hasGap(verifiedEnd)) {
+            filled.add(chunk);
+            filledBytes += chunk.batches().limit();
+        }
+        ByteBuffer batches = chunk.batches();
+        for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+            verifiedEnd = BatchHeader.lastOffset(batches, at) + 1;
+        }
+        position = chunk.nextOffset();
+        copiedBytes = copiedBytes() + batches.limit();
+        if (!filled.isEmpty() && (filledBytes >= REPLACE_BYTES || isComplete())) {
+            restoreGaps();
+        }
+    }
+
+    /**
+     * Removes the empty batches that appends need in gaps, since retention would count them. One at
+     * the end of the log stays, as it does in a compaction.
+     */
+    private void restoreGaps() throws IOException {
+        log.replace(
+                filledFrom,
+                verifiedEnd,
+                filled.stream()
+                        .map(it -> it.batches().asReadOnlyBuffer())
+                        .filter(ByteBuffer::hasRemaining)
+                        .toList());
+        for (Chunk chunk : filled) {
+            requireStored(chunk);
+        }
+        filled.clear();
+        filledBytes = 0;
+    }
+
+    private void requireStored(Chunk chunk) throws IOException {
         ByteBuffer expected = chunk.batches().duplicate();
         while (expected.hasRemaining()) {
             long base = BatchHeader.baseOffset(expected, expected.position());
@@ -144,8 +207,6 @@ final class GenerationCopy {
                                 .formatted(target.name(), base));
             }
         }
-        position = chunk.nextOffset();
-        copiedBytes = copiedBytes() + chunk.batches().limit();
     }
 
     /** Advances both buffers up to their first difference, except for the batches in gaps. */

@@ -283,6 +283,36 @@ class AssembledBrokerTest {
     }
 
     @Test
+    void noTopicIsTieredWhileAMemberLacksTheFeatureEvenIfItIsDown(@TempDir Path folder)
+            throws Exception {
+        Path complete = smallWith("cluster,storage-directory,operations");
+        String store =
+                "remoteStorage: {store: directory}\nplugins: {storage-directory: {path: '%s'}}\n"
+                        .formatted(Files.createDirectory(folder.resolve("bucket")));
+        String[] create = {"topic", "create", "cold", "--config", "remote.storage.enable=true"};
+        try (var cluster = new ClusterProcesses(folder, 3, store, "electionTimeoutMillis: 4000")) {
+            IntStream.range(0, 3).forEach(id -> cluster.node(id).installFrom(complete));
+            int lacking = (cluster.start().awaitInSync() + 1) % 3;
+            cluster.stop(lacking);
+            Path file = cluster.node(lacking).data().resolveSibling("conf/mortise.yaml");
+            Files.writeString(file, Files.readString(file).replace(store, ""));
+            cluster.node(lacking).installFrom(smallWith("cluster,operations"));
+            cluster.restart(lacking);
+            BrokerProcess node = cluster.node(cluster.awaitInSync());
+            String refusal = "node " + lacking + " lacks the feature 'remote'";
+            assertThatThrownBy(() -> node.command(create)).hasMessageContaining(refusal);
+            publish(node, "tea");
+
+            cluster.killAll();
+            cluster.restart((lacking + 1) % 3);
+            cluster.restart((lacking + 2) % 3);
+
+            BrokerProcess next = cluster.node(cluster.awaitActive());
+            assertThatThrownBy(() -> next.command(create)).hasMessageContaining(refusal);
+        }
+    }
+
+    @Test
     void journalGroupsWaitForTheirFeature(@TempDir Path folder) throws Exception {
         Path complete = smallWith("journal,storage-directory,operations");
         String store =

@@ -9,7 +9,6 @@ import io.mortise.kernel.cluster.AdminForwarding;
 import io.mortise.kernel.cluster.ClusterBundlePeers;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.cluster.NodeDescription;
 import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.kernel.cluster.peer.ClusterKey;
@@ -145,7 +144,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             core.plugins().shareWith(new ClusterBundlePeers(cluster));
             var storage =
                     new NodeStorage(runtime, core, directory, cluster.replicator().replicas());
-            storage.askOtherNodesWith(new MemberStorage(cluster)::users);
+            storage.askOtherNodesOf(cluster);
             this.node =
                     storage.openTopics(
                             ClusterDefinitions.topics(metadata.image(), config.topics()),

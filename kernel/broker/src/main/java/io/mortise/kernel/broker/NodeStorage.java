@@ -3,6 +3,8 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
@@ -59,6 +61,7 @@ final class NodeStorage {
     private final TopicLogs logs;
     private volatile @Nullable BrokerTopics topics;
     private volatile Function<String, List<String>> otherNodes = _ -> List.of();
+    private volatile Function<String, @Nullable String> absenceOnOtherNodes = _ -> null;
 
     /**
      * Starts the storage plugins and the optional services.
@@ -125,9 +128,19 @@ final class NodeStorage {
         return logs;
     }
 
-    /** Sets the source of the other nodes that need an engine, which keep its plugin installed. */
-    void askOtherNodesWith(Function<String, List<String>> usersOfEngine) {
-        otherNodes = usersOfEngine;
+    /** Considers which engines the other members need, and which features they lack. */
+    void askOtherNodesOf(ClusterNode cluster) {
+        otherNodes = new MemberStorage(cluster)::users;
+        absenceOnOtherNodes = cluster::absence;
+    }
+
+    private @Nullable String tieringObstacle() {
+        RemoteService remote = core.services().find(RemoteService.class);
+        if (remote == null) {
+            return Features.installed().absence(Features.REMOTE);
+        }
+        String obstacle = remote.tieringObstacle();
+        return obstacle != null ? obstacle : absenceOnOtherNodes.apply(Features.REMOTE);
     }
 
     /** Opens the topics, which begins to open their logs. */
@@ -151,11 +164,7 @@ final class NodeStorage {
                                 environment.random()),
                         BrokerTopics::close);
         topics = opened;
-        RemoteService remote = core.services().find(RemoteService.class);
-        opened.allowTieringUnless(
-                remote == null
-                        ? () -> Features.installed().absence(Features.REMOTE)
-                        : remote::tieringObstacle);
+        opened.allowTieringUnless(this::tieringObstacle);
         var protocols = new RunningProtocols();
         var alarms =
                 closings.add(

@@ -350,20 +350,29 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Refuses to create data that another member could not serve, by its last report.
+     * Refuses to create data that another member could not serve.
      *
      * @param use the refused request, such as "a connector cannot be created"
      */
     public void requireFeature(String feature, String use) {
+        String absence = absence(feature);
+        if (absence != null) {
+            throw new RefusedException(Reason.INVALID_CONFIG, use + ", because " + absence);
+        }
+    }
+
+    /** Names another member that lacked a feature when it last ran, or returns null. */
+    public @Nullable String absence(String feature) {
         for (PeerStatus peer : peers()) {
             NodeReport report = peer.report();
-            if (report != null && report.inventory().lacks(feature)) {
-                throw new RefusedException(
-                        Reason.INVALID_CONFIG,
-                        "%s, because node %d lacks the feature '%s'. Assemble that node with it (mortise assemble NEW --like OLD --with %3$s)"
-                                .formatted(use, peer.nodeId(), feature));
+            if (report != null
+                    ? report.inventory().lacks(feature)
+                    : registry.lacks(peer.nodeId(), feature)) {
+                return "node %d lacks the feature '%s'. Assemble that node with it (mortise assemble NEW --like OLD --with %2$s)"
+                        .formatted(peer.nodeId(), feature);
             }
         }
+        return null;
     }
 
     private List<PeerStatus> otherVoters() {

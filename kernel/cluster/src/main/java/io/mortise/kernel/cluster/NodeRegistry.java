@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The version and the client addresses of every node, stored in the metadata. An active node can
- * therefore also name a node that has been down since before its own start, and clients find that
- * node if it is the next to lead. Thread-safe.
+ * The version, client addresses and features of every node, stored in the metadata. An active node
+ * can therefore also name a node that has been down since before its own start, and clients find
+ * that node if it is the next to lead. Thread-safe.
  */
 final class NodeRegistry implements AutoCloseable {
     /** The owner of the definitions. It is not a valid plugin id, so no plugin sees them. */
@@ -33,7 +33,8 @@ final class NodeRegistry implements AutoCloseable {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    record Entry(String version, List<Endpoint> endpoints) {}
+    /** The features are null if the node, or the one that stored the entry, runs 0.8.0 or older. */
+    record Entry(String version, List<Endpoint> endpoints, @Nullable List<String> features) {}
 
     private record Stored(String text, Entry entry) {}
 
@@ -66,9 +67,15 @@ final class NodeRegistry implements AutoCloseable {
         return known == null ? null : known.entry();
     }
 
+    /** Returns true if a node is known to have lacked a feature when it last ran. */
+    boolean lacks(int nodeId, String feature) {
+        Entry entry = find(nodeId);
+        return entry != null && entry.features() != null && !entry.features().contains(feature);
+    }
+
     /** Stores a node's report if it differs. Only the active node calls this, and repeats it. */
     void update(int nodeId, NodeReport report) {
-        var entry = new Entry(report.version(), report.endpoints());
+        var entry = new Entry(report.version(), report.endpoints(), report.inventory().features());
         Stored known = stored.get(nodeId);
         if ((known == null || !known.entry().equals(entry)) && updating.add(nodeId)) {
             definitions

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.CompletableFuture;
@@ -134,6 +137,29 @@ public interface QueueConsumer {
      */
     default boolean exclude(long tag, boolean failed) {
         return false;
+    }
+
+    /**
+     * Stores a note with an unsettled message, in place of an earlier one. It is as durable as the
+     * queue, and later {@linkplain QueueDelivery#note deliveries} have it, also those of the dead
+     * message. Call it only if the broker's feature level is at least 19.
+     *
+     * @param note taken
+     * @return false if the note has more than 8 KB, or the queue's notes would exceed 4 MB
+     */
+    default boolean setNote(long tag, byte[] note) {
+        return false;
+    }
+
+    /**
+     * Returns a message that is not delivered again before a delay has passed. A restart of the
+     * broker may end the delay early.
+     *
+     * @param failed true to count the attempt like {@link #fail}, false to return the message like
+     *     {@link #giveBack}
+     */
+    default void retryAfter(long tag, long millis, boolean failed) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot delay a message");
     }
 
     /**

@@ -69,4 +69,11 @@ public interface QueueDelivery {
     default boolean acquiredBefore() {
         return redelivered();
     }
+
+    /**
+     * Returns the message's {@linkplain QueueConsumer#setNote note}, which is borrowed, or null.
+     */
+    default byte @Nullable [] note() {
+        return null;
+    }
 }

@@ -321,9 +321,9 @@ class FramesTest extends Amqp10Fixture {
         Binary id = ((Declared) client.publish(OTHER, new AmqpValue<>(new Declare()))).getTxnId();
         client.send(client.credit(IN, 0, 1));
         client.expect(Transfer.class);
-        client.settle(0, new Modified(false, false, Map.of(Symbol.valueOf("x-note"), 1)));
+        client.settle(0, new Modified(false, false, Map.of(Symbol.valueOf("note"), 1)));
         assertThat(client.expect(Detach.class).getError().getCondition())
-                .isEqualTo(AmqpError.NOT_IMPLEMENTED);
+                .isEqualTo(AmqpError.INVALID_FIELD);
         client.settle(0, new TransactionalState().setTxnId(id).setOutcome(Accepted.getInstance()));
         assertThat(rejection(client.publish(OTHER, new AmqpValue<>(new Discharge().setTxnId(id)))))
                 .isEqualTo("amqp:transaction:rollback");

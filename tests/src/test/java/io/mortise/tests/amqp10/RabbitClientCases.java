@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The cases of {@link ClientLibrariesTest} for RabbitMQ's Java client for AMQP 1.0. */
 interface RabbitClientCases {
@@ -184,6 +186,47 @@ interface RabbitClientCases {
             Message letter = consume(connection.consumerBuilder().queue(dead)).take();
             assertThat(text(letter)).isEqualTo("job");
             assertThat(letter.annotation("x-first-death-reason")).isEqualTo("rejected");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("endpoints")
+    default void rabbitClientAnnotatesAndDelaysWhatItReturns(ClientEndpoint endpoint)
+            throws Exception {
+        try (Connection connection = connect(endpoint)) {
+            Management management = connection.management();
+            String dead = management.queue(endpoint.name("annotated-dead")).declare().name();
+            String work =
+                    management
+                            .queue(endpoint.name("annotated"))
+                            .deadLetterExchange("")
+                            .deadLetterRoutingKey(dead)
+                            .declare()
+                            .name();
+            Publisher publisher = connection.publisherBuilder().queue(work).build();
+            outcome(
+                    publisher,
+                    publisher
+                            .message(new byte[1])
+                            .annotation("x-opt-step", "sent")
+                            .annotation("x-opt-kept", 1));
+            BlockingQueue<Map.Entry<Consumer.Context, Message>> inbox = new LinkedBlockingQueue<>();
+            connection
+                    .consumerBuilder()
+                    .queue(work)
+                    .messageHandler((context, message) -> inbox.add(Map.entry(context, message)))
+                    .build();
+
+            inbox.take().getKey().requeue(Map.of("x-opt-step", "requeued", "x-opt-tries", 1));
+            var second = inbox.take();
+            assertThat(second.getValue().annotation("x-opt-step")).isEqualTo("requeued");
+            second.getKey().delayedRetry(Duration.ofMillis(100));
+            var third = inbox.take();
+            third.getKey().discard(Map.of("x-opt-step", "discarded"));
+
+            Message letter = consume(connection.consumerBuilder().queue(dead)).take();
+            assertThat(Stream.of("x-opt-step", "x-opt-tries", "x-opt-kept").map(letter::annotation))
+                    .containsExactly("discarded", 1, 1);
         }
     }
 

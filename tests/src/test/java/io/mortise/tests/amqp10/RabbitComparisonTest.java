@@ -326,7 +326,7 @@ class RabbitComparisonTest extends Amqp10Fixture {
                                         .settle(new Modified(true, false))
                                         .receive()
                                         .attempts()),
-                documented(
+                same(
                         "modified with annotations",
                         it ->
                                 it.declare(QUORUM)
@@ -341,7 +341,8 @@ class RabbitComparisonTest extends Amqp10Fixture {
                                                                 Symbol.valueOf("x-opt-note"),
                                                                 "noted")))
                                         .receive()
-                                        .annotation("x-opt-note")),
+                                        .annotation("x-opt-note"),
+                        "noted"),
                 same(
                         "rejected",
                         it ->

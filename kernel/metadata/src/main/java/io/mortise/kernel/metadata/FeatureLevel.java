@@ -83,7 +83,10 @@ public enum FeatureLevel {
      * The metadata has the moves of topics to another engine, and members answer requests about
      * their storage.
      */
-    TOPIC_MOVES(18, 6);
+    TOPIC_MOVES(18, 6),
+
+    /** The state of a queue has the notes that consumers have added to its messages. */
+    MESSAGE_NOTES(19, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -19,7 +19,9 @@ import io.mortise.spi.queue.Selector;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Notes what it gets. */
@@ -34,6 +36,10 @@ final class TestConsumer implements QueueListener {
             @Nullable DeathReason death) {}
 
     final List<Got> got = new ArrayList<>();
+
+    /** The notes of the delivered messages, by payload. */
+    final Map<String, String> notes = new HashMap<>();
+
     final QueueConsumer consumer;
     final List<Long> overdue = new ArrayList<>();
     int most = Integer.MAX_VALUE;
@@ -104,6 +110,10 @@ final class TestConsumer implements QueueListener {
                         delivery.redelivered(),
                         delivery.returns(),
                         delivery.death()));
+        byte[] note = delivery.note();
+        if (note != null) {
+            notes.put(got.getLast().payload, new String(note, UTF_8));
+        }
         return true;
     }
 

@@ -494,6 +494,7 @@ public final class ActiveMessages extends MessageSource {
         return messageAttributes == null
                 && order == null
                 && !inFlight.hasHistory()
+                && backlog.notes() == null
                 && !dispatcher().scans().tracksMessages();
     }
 
@@ -505,7 +506,7 @@ public final class ActiveMessages extends MessageSource {
     @Override
     public void gone(long offset) {
         forget(offset);
-        inFlight.forget(offset);
+        backlog.forget(offset);
     }
 
     private void forget(long offset) {
@@ -579,6 +580,16 @@ public final class ActiveMessages extends MessageSource {
     }
 
     @Override
+    public byte @Nullable [] note(long offset) {
+        return backlog.note(offset);
+    }
+
+    @Override
+    public void setNote(long offset, byte[] note) {
+        backlog.setNote(offset, note);
+    }
+
+    @Override
     public boolean wasGivenBack(long offset) {
         return inFlight.wasGivenBack(offset);
     }
@@ -606,7 +617,7 @@ public final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    public void requeue(long offset, ReturnReason how) {
+    public void requeue(long offset, ReturnReason how, long minDelayMillis) {
         if (!inFlight.end(offset)) {
             return;
         }
@@ -624,7 +635,10 @@ public final class ActiveMessages extends MessageSource {
         } else if (inFlight.returns(offset) == 0) {
             resumeDispatchTime(offset);
         }
-        long delayMillis = how.delayMillis(options().retryDelay(), inFlight.counted(offset));
+        long delayMillis =
+                Math.max(
+                        minDelayMillis,
+                        how.delayMillis(options().retryDelay(), inFlight.counted(offset)));
         if (delayMillis > 0) {
             if (order != null) {
                 order.forget(offset);
@@ -693,6 +707,8 @@ public final class ActiveMessages extends MessageSource {
         long[] bytes = {inFlight.sizeBytes()};
         lines.each(each -> bytes[0] += each.sizeBytes());
         bytes[0] += order == null ? 0 : order.sizeBytes();
+        MessageNotes notes = backlog.notes();
+        bytes[0] += notes == null ? 0 : notes.sizeBytes();
         return bytes[0] + (messageAttributes == null ? 0 : messageAttributes.memoryBytes());
     }
 

@@ -16,6 +16,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+
 /**
  * The state of one queue in one partition: its read position and the offsets of its remaining
  * active and dead messages. All other records before that position are settled or never belonged to
@@ -28,12 +30,17 @@ public final class Backlog extends QueueStateWriter.Entry {
     private final PartitionChanges changes = new PartitionChanges();
     private final ActiveMessages active;
     private @Nullable DeadLetters dead;
+
+    /** Null until a message gets a note. */
+    private @Nullable MessageNotes notes;
+
     private boolean lost;
 
     Backlog(QueueState queue, PartitionKey key, PartitionState from) {
         this.queue = queue;
         this.key = key;
         this.progress = new ReadPosition(queue, from, queue.start(key));
+        this.notes = from.notes.isEmpty() ? null : new MessageNotes(queue.noteBudget(), from.notes);
         this.active = new ActiveMessages(this, from);
         if (!from.dead().isEmpty()) {
             dead = new DeadLetters(this, from.dead());
@@ -71,6 +78,37 @@ public final class Backlog extends QueueStateWriter.Entry {
         return known;
     }
 
+    /** Returns the notes, or null if there are none. */
+    @Nullable MessageNotes notes() {
+        return notes == null || notes.isEmpty() ? null : notes;
+    }
+
+    byte @Nullable [] note(long offset) {
+        return notes == null ? null : notes.get(offset);
+    }
+
+    /** Sets a note that the queue's budget has counted. */
+    void setNote(long offset, byte[] note) {
+        notes = notes == null ? new MessageNotes(queue.noteBudget(), Map.of()) : notes;
+        notes.put(offset, note);
+        changed();
+    }
+
+    /** Removes the delivery history and the note of a message. */
+    void forget(long offset) {
+        active.inFlight().forget(offset);
+        if (notes != null) {
+            notes.remove(offset);
+        }
+    }
+
+    /** Removes the notes at or after an offset. */
+    void cutNotes(long from) {
+        if (notes != null) {
+            notes.cut(from);
+        }
+    }
+
     /** Returns true if a message was already settled or dead before the queue read it. */
     public boolean doneBefore(long offset) {
         return progress.doneBefore().contains(offset) || dead != null && dead.contains(offset);
@@ -96,7 +134,7 @@ public final class Backlog extends QueueStateWriter.Entry {
 
     /** Records that an active or dead message has left the queue for good. */
     void settled(long offset) {
-        active.inFlight().forget(offset);
+        forget(offset);
         if (queue.writer().durable()) {
             changes.settle(offset);
         }
@@ -120,6 +158,7 @@ public final class Backlog extends QueueStateWriter.Entry {
         }
         active.cutLeases(end);
         active.inFlight().cut(end);
+        cutNotes(end);
         if (progress.beforeStart(end)) {
             queue.startAt(key, end);
             queue.executor().execute(queue.writer()::writeSnapshot);
@@ -136,6 +175,7 @@ public final class Backlog extends QueueStateWriter.Entry {
             dead.cut(0);
         }
         active.inFlight().cut(0);
+        cutNotes(0);
         progress.beginAt(feed, offset);
         active.requireSnapshot();
     }
@@ -183,6 +223,7 @@ public final class Backlog extends QueueStateWriter.Entry {
     /** Stops reading and releases the messages. */
     void end() {
         active.end();
+        cutNotes(0);
         if (dead != null) {
             dead.end();
         }

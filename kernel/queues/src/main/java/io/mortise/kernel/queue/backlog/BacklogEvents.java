@@ -11,6 +11,7 @@ import static io.mortise.kernel.queue.store.QueueEvents.IDLE;
 import static io.mortise.kernel.queue.store.QueueEvents.WHOLE;
 import static io.mortise.kernel.queue.store.QueueEvents.WHOLE_WITHIN;
 import static io.mortise.kernel.queue.store.QueueEvents.WITH_LEASES;
+import static io.mortise.kernel.queue.store.QueueEvents.WITH_NOTES;
 import static io.mortise.kernel.queue.store.QueueEvents.writePartition;
 import static io.mortise.kernel.queue.store.QueueEvents.writeText;
 
@@ -72,6 +73,7 @@ public final class BacklogEvents {
             writeIdle(out, backlog.key(), looked);
             backlog.changes().notedIdle(looked);
             backlog.active().dropLeases();
+            backlog.cutNotes(0);
         } else {
             writeWhole(out, backlog);
         }
@@ -103,7 +105,7 @@ public final class BacklogEvents {
             messageAttributes.write(out);
             out.setInt(length, out.writerIndex() - length - Integer.BYTES);
         }
-        writeLeases(out, backlog, true);
+        writeLeasesAndNotes(out, backlog, true);
         backlog.changes().noted(out.writerIndex() - before, looked);
     }
 
@@ -138,19 +140,25 @@ public final class BacklogEvents {
         changes.died().write(out);
         changes.settled().write(out);
         writeReturns(out, changes.returned());
-        writeLeases(out, backlog, false);
+        writeLeasesAndNotes(out, backlog, false);
         changes.changesNoted(out.writerIndex() - before);
     }
 
     private static ByteBuf writeHead(ByteBuf out, Backlog backlog, byte how) {
-        return writePartition(out, backlog.key())
-                .writeByte(backlog.active().leases() == null ? how : how | WITH_LEASES);
+        int flags =
+                (backlog.active().leases() == null ? 0 : WITH_LEASES)
+                        | (backlog.notes() == null ? 0 : WITH_NOTES);
+        return writePartition(out, backlog.key()).writeByte(how | flags);
     }
 
-    private static void writeLeases(ByteBuf out, Backlog backlog, boolean all) {
+    private static void writeLeasesAndNotes(ByteBuf out, Backlog backlog, boolean all) {
         Leases leases = backlog.active().leases();
         if (leases != null) {
             leases.write(out, all);
+        }
+        MessageNotes notes = backlog.notes();
+        if (notes != null) {
+            notes.write(out, all);
         }
     }
 

@@ -263,7 +263,7 @@ public final class DeadLetters extends MessageSource {
     }
 
     @Override
-    public void requeue(long offset, ReturnReason how) {
+    public void requeue(long offset, ReturnReason how, long minDelayMillis) {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
             dispatcher().deaths().clear();
@@ -280,6 +280,16 @@ public final class DeadLetters extends MessageSource {
     @Override
     public int returns(long offset) {
         return backlog.active().returns(offset);
+    }
+
+    @Override
+    public byte @Nullable [] note(long offset) {
+        return backlog.note(offset);
+    }
+
+    @Override
+    public void setNote(long offset, byte[] note) {
+        backlog.setNote(offset, note);
     }
 
     @Override

@@ -74,6 +74,11 @@ public final class Stragglers {
         if (active.wasGivenBack(offset)) {
             to.active().inFlight().markGivenBack(there);
         }
+        byte[] note = backlog.note(offset);
+        if (note != null) {
+            queue.noteBudget().add(note);
+            to.setNote(there, note);
+        }
         if (dead != null && dead.contains(offset)) {
             dead.move(offset, to.dead(), there);
         } else {

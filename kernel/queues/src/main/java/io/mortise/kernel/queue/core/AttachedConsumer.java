@@ -56,7 +56,7 @@ public final class AttachedConsumer extends Attachment
     /** True if a message that this consumer accepts was skipped while it requested none. */
     private boolean missedSkipped;
 
-    /** The duration for the next {@link ConsumerCommands.Kind#RENEW} or lease command. */
+    /** The duration for the next {@link ConsumerCommands.Kind#RENEW}, lease or retry command. */
     private long renewMillis;
 
     private long leaseToken;
@@ -114,6 +114,7 @@ public final class AttachedConsumer extends Attachment
         this.end = end;
         this.accepts = accepts;
         this.prefetch = end.spec().prefetch();
+        end.allowNotes(note -> queue.noteBudget().tryAdd(note));
     }
 
     @Nullable Affinity affinity() {
@@ -224,7 +225,7 @@ public final class AttachedConsumer extends Attachment
 
     @Override
     public void onCommand(ConsumerCommands.Kind kind, long number) {
-        if (closed && kind != ConsumerCommands.Kind.RESERVE) {
+        if (closed && kind != ConsumerCommands.Kind.RESERVE && kind != ConsumerCommands.Kind.NOTE) {
             return;
         }
         switch (kind) {
@@ -236,6 +237,9 @@ public final class AttachedConsumer extends Attachment
             case GIVE_BACK -> comeBack(unsettled.find(number), ReturnReason.GIVEN_BACK);
             case EXCLUDE -> exclude(unsettled.find(number), ReturnReason.GIVEN_BACK);
             case EXCLUDE_FAILED -> exclude(unsettled.find(number), ReturnReason.FAILED);
+            case RETRY -> retry(unsettled.find(number), ReturnReason.GIVEN_BACK);
+            case RETRY_FAILED -> retry(unsettled.find(number), ReturnReason.FAILED);
+            case NOTE -> setNote(closed ? -1 : unsettled.find(number), end.nextNote());
             case REJECT -> reject(unsettled.find(number));
             case RENEW_FOR -> renewMillis = number;
             case RENEW -> renew(unsettled.find(number), renewMillis);
@@ -324,6 +328,21 @@ public final class AttachedConsumer extends Attachment
         if (at >= 0) {
             long offset = unsettled.offset(at);
             settle(at).requeue(offset, how);
+        }
+    }
+
+    private void retry(int at, ReturnReason how) {
+        if (at >= 0) {
+            long offset = unsettled.offset(at);
+            settle(at).requeue(offset, how, renewMillis);
+        }
+    }
+
+    private void setNote(int at, byte[] note) {
+        if (at >= 0) {
+            unsettled.source(at).setNote(unsettled.offset(at), note);
+        } else {
+            queue.noteBudget().remove(note);
         }
     }
 

@@ -27,6 +27,12 @@ final class ConsumerCommands {
         EXCLUDE,
         /** Like {@link #FAIL}, and the consumer does not get the message again. */
         EXCLUDE_FAILED,
+        /** Like {@link #GIVE_BACK}, after the duration of {@link #RENEW_FOR}. */
+        RETRY,
+        /** Like {@link #FAIL}, after the duration of {@link #RENEW_FOR}. */
+        RETRY_FAILED,
+        /** Gives the message with the given tag the note {@link ConsumerEndpoint#nextNote}. */
+        NOTE,
         /** Rejects the message with the given tag. */
         REJECT,
         /**
@@ -34,7 +40,7 @@ final class ConsumerCommands {
          * unused.
          */
         RESERVE,
-        /** Sets the duration in milliseconds for the next renewal or lease. */
+        /** Sets the duration in milliseconds for the next renewal, lease or retry. */
         RENEW_FOR,
         /** Renews the acknowledgement deadline of the message with the given tag. */
         RENEW,

@@ -27,8 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * The part of a consumer or browser that runs on the consumer's event loop. It delivers messages to
@@ -36,6 +38,7 @@ import java.util.function.BiConsumer;
  */
 public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, QueueDelivery {
     private static final int MAX_EXCLUSIONS = 10_000;
+    private static final long MAX_RETRY_MILLIS = TimeUnit.DAYS.toMillis(3_650);
 
     private final ConsumerSpec spec;
     private final QueueListener listener;
@@ -43,6 +46,11 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     private final ConsumerCommands commands = new ConsumerCommands();
 
     private final ConcurrentLinkedQueue<Reservation> reservations = new ConcurrentLinkedQueue<>();
+
+    private final ConcurrentLinkedQueue<byte[]> notes = new ConcurrentLinkedQueue<>();
+
+    /** Counts a new note against its queue's limit. Set before the first delivery. */
+    private Predicate<byte[]> admitsNote = _ -> false;
 
     /** The number of further messages that the consumer may exclude. */
     private final AtomicInteger exclusionsLeft = new AtomicInteger();
@@ -67,6 +75,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     private long tag;
     private int returns;
     private boolean givenBack;
+    private byte @Nullable [] note;
     private @Nullable PartitionKey partition;
     private @Nullable RecordCopy record;
     private @Nullable DeathReason death;
@@ -106,6 +115,15 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     /** Removes the next reservation. Called on the queue's executor once per reserve command. */
     Reservation nextReservation() {
         return reservations.remove();
+    }
+
+    /** Removes the next note. Called on the queue's executor once per note command. */
+    byte[] nextNote() {
+        return notes.remove();
+    }
+
+    void allowNotes(Predicate<byte[]> admits) {
+        admitsNote = admits;
     }
 
     void allowExclusions() {
@@ -167,6 +185,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
             returns = deliveryBatch.returns(i);
             givenBack = deliveryBatch.wasGivenBack(i);
             death = deliveryBatch.death(i);
+            note = deliveryBatch.note(i);
             partition = deliveryBatch.partition(i);
             record = deliveryBatch.messages.get(i);
             shown.load(record, deliveryBatch.nowMillis);
@@ -247,6 +266,11 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     }
 
     @Override
+    public byte @Nullable [] note() {
+        return note;
+    }
+
+    @Override
     public RecordView stored() {
         if (view == null) {
             throw new IllegalStateException(
@@ -314,6 +338,25 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     @Override
     public void fail(long settled) {
         settle(ConsumerCommands.Kind.FAIL, settled);
+    }
+
+    @Override
+    public boolean setNote(long noted, byte[] content) {
+        if (closed) {
+            return true; // The message has returned, as for any unknown tag.
+        }
+        if (!admitsNote.test(content)) {
+            return false;
+        }
+        notes.add(content);
+        want(ConsumerCommands.Kind.NOTE, noted);
+        return true;
+    }
+
+    @Override
+    public void retryAfter(long settled, long millis, boolean failed) {
+        settle(ConsumerCommands.Kind.RENEW_FOR, Math.clamp(millis, 0, MAX_RETRY_MILLIS));
+        settle(failed ? ConsumerCommands.Kind.RETRY_FAILED : ConsumerCommands.Kind.RETRY, settled);
     }
 
     @Override

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A batch of messages from a queue to one consumer's event loop. Its messages do not change after
@@ -49,6 +51,9 @@ final class DeliveryBatch {
     /** The indexes of the messages that were given back before, or null if there are none. */
     private @Nullable BitSet givenBack;
 
+    /** The notes by the index of their message, or null if there are none. */
+    private @Nullable Map<Integer, byte[]> notes;
+
     private long bytes;
 
     DeliveryBatch(int refusals, long firstTag, long nowMillis) {
@@ -81,6 +86,16 @@ final class DeliveryBatch {
             deaths.add(death);
         }
         bytes += message.sizeBytes();
+    }
+
+    /** Sets the note of the message that was added last. */
+    void setLastNote(byte[] note) {
+        notes = notes == null ? new HashMap<>() : notes;
+        notes.put(messages.size() - 1, note);
+    }
+
+    byte @Nullable [] note(int at) {
+        return notes == null ? null : notes.get(at);
     }
 
     void addReserved(Registration memory) {

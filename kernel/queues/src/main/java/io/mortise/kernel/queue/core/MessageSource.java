@@ -108,7 +108,18 @@ public abstract class MessageSource extends PendingSource {
     public abstract void reject(long offset);
 
     /** Requeues an in-flight message at its original position. */
-    public abstract void requeue(long offset, ReturnReason how);
+    public final void requeue(long offset, ReturnReason how) {
+        requeue(offset, how, 0);
+    }
+
+    /** Like {@link #requeue(long, ReturnReason)}, with a delay, which dead letters do not have. */
+    public abstract void requeue(long offset, ReturnReason how, long minDelayMillis);
+
+    /** See {@link io.mortise.spi.queue.QueueDelivery#note}. */
+    public abstract byte @Nullable [] note(long offset);
+
+    /** Sets a note that the queue's budget has counted. */
+    public abstract void setNote(long offset, byte[] note);
 
     /**
      * Returns a message's return count, or -1 if it may have been delivered an unknown number of
@@ -125,5 +136,9 @@ public abstract class MessageSource extends PendingSource {
     /** Adds the copy of a message to a batch, with its delivery history. */
     final void addTo(DeliveryBatch batch, RecordCopy copy, long offset) {
         batch.add(copy, key(), returns(offset), wasGivenBack(offset), death(offset));
+        byte[] note = note(offset);
+        if (note != null) {
+            batch.setLastNote(note);
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.feed.CatchUpReader;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.count.ArrivalStats;
+import io.mortise.kernel.queue.count.NoteBudget;
 import io.mortise.kernel.queue.count.QueueCounters;
 import io.mortise.kernel.queue.count.QueueLimits;
 import io.mortise.kernel.queue.executor.IdleCheckpoint;
@@ -86,6 +87,9 @@ public final class QueueState {
 
     /** Null unless the queue drops unreadable messages. */
     private volatile @Nullable UnreadableMessages unreadable;
+
+    /** Null until it is needed. Guarded by this. */
+    private @Nullable NoteBudget noteBudget;
 
     /** Null unless the queue keeps groups of messages with one consumer each. */
     private volatile @Nullable String groupIdentifier;
@@ -405,6 +409,12 @@ public final class QueueState {
     /** See {@link io.mortise.spi.queue.Queue#dropUnreadable}. May be called by any thread. */
     public void dropUnreadable(Predicate<StoredMessage> readable) {
         unreadable = new UnreadableMessages(owner().toString(), counters().denied, readable);
+    }
+
+    /** May be called by any thread. */
+    public synchronized NoteBudget noteBudget() {
+        noteBudget = noteBudget == null ? new NoteBudget() : noteBudget;
+        return noteBudget;
     }
 
     /** See {@link io.mortise.spi.queue.Queue#groupBy}. May be called by any thread. */

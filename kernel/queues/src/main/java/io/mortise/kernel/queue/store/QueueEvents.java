@@ -58,6 +58,9 @@ public final class QueueEvents implements StateCodec<QueueRecord> {
     /** Added to one of the above if the partition's leases follow. */
     public static final byte WITH_LEASES = 64;
 
+    /** Added if notes of messages follow, after any leases. */
+    public static final byte WITH_NOTES = 32;
+
     /**
      * Flags of the queue options, which show the options that are set and the fields that follow.
      */
@@ -178,7 +181,7 @@ public final class QueueEvents implements StateCodec<QueueRecord> {
         for (int i = in.readInt(); i > 0; i--) {
             PartitionKey partition = readPartition(in);
             byte how = in.readByte();
-            switch (how & ~WITH_LEASES) {
+            switch (how & ~(WITH_LEASES | WITH_NOTES)) {
                 case WHOLE -> queue.places.put(partition, readPlace(LogPosition.OUTSIDE, in));
                 case WHOLE_WITHIN -> queue.places.put(partition, readPlace(in.readLong(), in));
                 case CHANGES ->
@@ -196,6 +199,9 @@ public final class QueueEvents implements StateCodec<QueueRecord> {
                 PartitionState place = Objects.requireNonNull(queue.places.get(partition));
                 place.leases = place.leases == null ? new TreeMap<>() : place.leases;
                 StoredLease.read(in, place.leases);
+            }
+            if ((how & WITH_NOTES) != 0) {
+                Objects.requireNonNull(queue.places.get(partition)).readNotes(in);
             }
         }
     }

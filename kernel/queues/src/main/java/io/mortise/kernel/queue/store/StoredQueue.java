@@ -12,6 +12,7 @@ import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,9 @@ public final class StoredQueue {
 
         /** The nonzero return counts, by offset. */
         public Map<Long, Integer> returns = Map.of();
+
+        /** The notes of messages, by offset. */
+        public Map<Long, byte[]> notes = Map.of();
 
         /** The serialized {@code MessageAttributes} of the remaining messages, or null if none. */
         public @Nullable ByteBuf messageAttributes;
@@ -93,6 +97,17 @@ public final class StoredQueue {
             }
             if (!returns.isEmpty()) {
                 returns.remove(offset);
+            }
+            if (!notes.isEmpty()) {
+                notes.remove(offset);
+            }
+        }
+
+        void readNotes(ByteBuf in) {
+            notes = notes.isEmpty() ? new HashMap<>() : notes;
+            for (int i = in.readInt(); i > 0; i--) {
+                long offset = in.readLong();
+                notes.put(offset, ByteBufUtil.getBytes(in.readSlice(in.readInt())));
             }
         }
 

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A table of names and typed values (AMQP 0-9-1, 4.2.5.5), stored as received. The structure is
@@ -101,14 +102,15 @@ public final class FieldTable {
 
     /** Returns a table without the fields that have the given name. */
     public FieldTable without(String name) {
-        if (get(name) == null) {
-            return this;
-        }
+        return get(name) == null ? this : without(Set.of(name));
+    }
+
+    private FieldTable without(Set<String> names) {
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         ByteBuf out = Unpooled.buffer(bytes.length);
         while (in.isReadable()) {
             int start = in.readerIndex();
-            boolean kept = !text(in, in.readUnsignedByte()).equals(name);
+            boolean kept = !names.contains(text(in, in.readUnsignedByte()));
             skipValue(in, 0);
             if (kept) {
                 out.writeBytes(bytes, start, in.readerIndex() - start);
@@ -138,10 +140,17 @@ public final class FieldTable {
 
     /** Returns a table with a field, encoded as by {@link #of}, that replaces any of that name. */
     public FieldTable with(String name, Object value) {
-        byte[] rest = without(name).bytes;
-        byte[] added = of(Map.of(name, value)).bytes;
-        byte[] all = Arrays.copyOf(rest, rest.length + added.length);
-        System.arraycopy(added, 0, all, rest.length, added.length);
+        return without(name).followedBy(of(Map.of(name, value)));
+    }
+
+    /** Returns a table with the fields of another one, which replace any of their names. */
+    public FieldTable withAll(FieldTable later) {
+        return without(later.values().keySet()).followedBy(later);
+    }
+
+    private FieldTable followedBy(FieldTable added) {
+        byte[] all = Arrays.copyOf(bytes, bytes.length + added.bytes.length);
+        System.arraycopy(added.bytes, 0, all, bytes.length, added.bytes.length);
         return new FieldTable(all);
     }
 

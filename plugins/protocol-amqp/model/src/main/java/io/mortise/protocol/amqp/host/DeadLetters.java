@@ -375,6 +375,7 @@ final class DeadLetters {
             }
             long now = clock.wallMillis();
             mapping.load(delivery.stored());
+            mapping.addAnnotations(delivery);
             if (reason == DeathReason.EXPIRED) {
                 warnOfMixedExpirations();
             }

@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ShortStrings;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
@@ -85,6 +86,17 @@ public final class OutboundMapping {
     /** Returns the reply address of a message from another protocol, or null. */
     public @Nullable String foreignReplyTo() {
         return foreignReplyTo;
+    }
+
+    /** Adds the {@link AddedAnnotations} of the loaded message as headers. */
+    public void addAnnotations(QueueDelivery delivery) {
+        if (delivery.note() != null) {
+            properties =
+                    AddedAnnotations.addTo(
+                                    BasicProperties.read(properties.duplicate()),
+                                    AddedAnnotations.of(delivery))
+                            .asBuffer();
+        }
     }
 
     /** Adds a numeric header, such as RabbitMQ's delivery count. */

@@ -86,6 +86,7 @@ class Deliveries implements QueueListener {
             return false;
         }
         mapping.load(delivery.stored());
+        mapping.addAnnotations(delivery);
         if (tellsReturns && delivery.returns() > 0) {
             mapping.addHeader(DELIVERY_COUNT, delivery.returns());
         }

@@ -3,12 +3,15 @@
 package io.mortise.protocol.amqp.v10;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.VirtualHost;
+import io.mortise.protocol.amqp.mapping.AddedAnnotations;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.session.ConsumerState;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.DeliveryEncoder;
+import io.mortise.protocol.amqp.v10.message.Modification;
 import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.queue.ConsumerSpec;
@@ -24,6 +27,8 @@ import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -33,8 +38,15 @@ import java.util.concurrent.CompletionStage;
 final class ConsumerSource extends QueueReader {
     private static final int SUSPICIOUS_RETURNS = 100;
 
+    /** The feature level from which every node can read the notes of messages. */
+    private static final int NOTES_FEATURE_LEVEL = 19;
+
     private final QueueConsumer consumer;
     private final boolean subscriber;
+
+    /** The added annotations of the unsettled messages that have any, by tag. */
+    private final Map<Long, FieldTable> annotations = new HashMap<>(0);
+
     private final boolean exclusive;
 
     /** Begins at 1, because a consumer that is attached with 0 is not counted. */
@@ -83,9 +95,12 @@ final class ConsumerSource extends QueueReader {
                 && queue().settings().options().deliveryLimit() < 0) {
             link().connection().enteredHost().warnings().keepsReturning(queue().name());
         }
-        boolean sent =
-                offer(delivery.stored(), DeliveryEncoder.Attempt.of(delivery), delivery.tag());
+        var attempt = DeliveryEncoder.Attempt.of(delivery);
+        boolean sent = offer(delivery.stored(), attempt, delivery.tag());
         if (sent) {
+            if (!attempt.annotations().isEmpty() && !link().isPresettled()) {
+                annotations.put(delivery.tag(), attempt.annotations());
+            }
             countDelivery(delivery.redelivered());
             limitTo(link().unsettled());
         }
@@ -137,8 +152,34 @@ final class ConsumerSource extends QueueReader {
     }
 
     @Override
+    public void annotate(long tag, FieldTable added) {
+        if (added.isEmpty()) {
+            return;
+        }
+        if (link().services().context().broker().featureLevel() < NOTES_FEATURE_LEVEL) {
+            throw ConditionException.notImplemented(
+                    "annotations in the outcome 'modified' before all nodes of the cluster are"
+                            + " upgraded (feature level "
+                            + NOTES_FEATURE_LEVEL
+                            + ")");
+        }
+        FieldTable all = annotations.getOrDefault(tag, FieldTable.EMPTY).withAll(added);
+        if (!consumer.setNote(tag, AddedAnnotations.toNote(all))) {
+            throw new ConditionException(
+                    AmqpError.RESOURCE_LIMIT_EXCEEDED,
+                    "consumers can add at most 8 KB of annotations to a message, and 4 MB to queue"
+                            + " '"
+                            + queue().name()
+                            + "'");
+        }
+    }
+
+    @Override
     public void settle(long tag, Outcome outcome) {
         super.settle(tag, outcome);
+        if (!annotations.isEmpty()) {
+            annotations.remove(tag);
+        }
         limitTo(link().unsettled() - 1);
         switch (outcome) {
             case Accepted _ -> {
@@ -147,7 +188,7 @@ final class ConsumerSource extends QueueReader {
             }
             case Rejected _ -> consumer.reject(tag);
             case Modified it when it.isUndeliverableHere() -> exclude(tag, it.isDeliveryFailed());
-            case Modified it when it.isDeliveryFailed() -> consumer.fail(tag);
+            case Modified it -> retry(tag, it);
             default -> consumer.giveBack(tag);
         }
     }
@@ -169,6 +210,16 @@ final class ConsumerSource extends QueueReader {
                                     + queue().name()
                                     + "'; consume them elsewhere, or give the queue a dead letter"
                                     + " exchange"));
+        }
+    }
+
+    private void retry(long tag, Modified outcome) {
+        long dueMillis = Modification.of(outcome).dueMillis();
+        long nowMillis = link().services().context().clock().wallMillis();
+        if (dueMillis > nowMillis) {
+            consumer.retryAfter(tag, dueMillis - nowMillis, outcome.isDeliveryFailed());
+        } else {
+            settleAsReturned(tag, outcome.isDeliveryFailed());
         }
     }
 

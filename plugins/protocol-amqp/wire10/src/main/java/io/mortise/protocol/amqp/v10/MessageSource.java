@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.v10;
 
+import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.session.ConsumerState;
+import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.spi.transaction.Transaction;
 
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -29,6 +31,14 @@ interface MessageSource {
 
     /** Called after {@link #stop}, once all messages are settled. */
     default void close() {}
+
+    /** Adds annotations to an unsettled message, or throws if they exceed a limit. */
+    default void annotate(long tag, FieldTable annotations) {
+        if (!annotations.isEmpty()) {
+            throw ConditionException.notImplemented(
+                    "annotations in the outcome of a message that is not consumed");
+        }
+    }
 
     default void settle(long tag, Outcome outcome) {}
 

@@ -4,7 +4,7 @@ package io.mortise.protocol.amqp.v10;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.protocol.amqp.v10.message.ConditionException;
+import io.mortise.protocol.amqp.v10.message.Modification;
 import io.mortise.spi.transaction.Transaction;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
@@ -66,11 +66,8 @@ final class SentDelivery {
             return;
         }
         Outcome outcome = given == null ? link.defaultOutcome() : given;
-        if (outcome instanceof Modified modified
-                && modified.getMessageAnnotations() != null
-                && !modified.getMessageAnnotations().isEmpty()) {
-            throw ConditionException.notImplemented(
-                    "message annotations in the outcome 'modified'");
+        if (outcome instanceof Modified modified) {
+            link.source().annotate(queueTag, Modification.of(modified).annotations());
         }
         if (state instanceof TransactionalState transactional) {
             link.connection().transactions().get(transactional.getTxnId()).add(this);

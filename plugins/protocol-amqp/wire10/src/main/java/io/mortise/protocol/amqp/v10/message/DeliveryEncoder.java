@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.mapping.AddedAnnotations;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.broker.StoredMessage;
@@ -42,8 +43,14 @@ public final class DeliveryEncoder {
      *
      * @param deliveryCount the number of earlier attempts that failed
      * @param streamOffset the offset in a stream, or -1
+     * @param annotations those that earlier consumers have added
      */
-    public record Attempt(boolean firstAcquirer, int deliveryCount, long streamOffset) {
+    public record Attempt(
+            boolean firstAcquirer, int deliveryCount, long streamOffset, FieldTable annotations) {
+        public Attempt(boolean firstAcquirer, int deliveryCount, long streamOffset) {
+            this(firstAcquirer, deliveryCount, streamOffset, FieldTable.EMPTY);
+        }
+
         /**
          * Returns the circumstances of a queue's delivery. After a crash, the number of attempts
          * may be unknown.
@@ -52,7 +59,8 @@ public final class DeliveryEncoder {
             return new Attempt(
                     !delivery.acquiredBefore(),
                     Math.max(delivery.returns(), delivery.redelivered() ? 1 : 0),
-                    -1);
+                    -1,
+                    AddedAnnotations.of(delivery));
         }
     }
 
@@ -78,6 +86,7 @@ public final class DeliveryEncoder {
             ByteBufAllocator allocator) {
         Map<String, @Nullable Object> added = new LinkedHashMap<>();
         StoredSections sections = sections(message, subscriber, added);
+        sections = withAdded(sections, attempt.annotations(), added);
         added.put(AnnotationNames.EXCHANGE, mapping.exchange());
         added.put(AnnotationNames.ROUTING_KEY, mapping.routingKey());
         if (attempt.streamOffset() >= 0) {
@@ -119,8 +128,35 @@ public final class DeliveryEncoder {
             mapping.load(message);
             return sections;
         }
-        addDeaths(basicProperties(message).headers(), added);
-        return withoutExpiry(sections);
+        FieldTable headers = basicProperties(message).headers();
+        addDeaths(headers, added);
+        return withAdded(withoutExpiry(sections), AddedAnnotations.of(headers), added);
+    }
+
+    /** Adds the annotations of consumers, and returns the sections without those they replace. */
+    private StoredSections withAdded(
+            StoredSections sections, FieldTable ofConsumers, Map<String, @Nullable Object> added) {
+        if (ofConsumers.isEmpty()) {
+            return sections;
+        }
+        Map<String, @Nullable Object> values = FieldConversion.fromTable(ofConsumers);
+        values.keySet().removeIf(AnnotationNames::isSetByBroker);
+        added.putAll(values);
+        byte[] stored = ByteBufUtil.getBytes(sections.annotations());
+        ProtonBuffer in = TypeCodec.view(stored, 0, stored.length);
+        ByteBuf kept = Unpooled.buffer(stored.length);
+        int count = 0;
+        while (in.isReadable()) {
+            int start = in.getReadOffset();
+            String name = String.valueOf(codec.read(in));
+            codec.read(in);
+            if (!values.containsKey(name)) {
+                kept.writeBytes(stored, start, in.getReadOffset() - start);
+                count++;
+            }
+        }
+        return new StoredSections(
+                sections.header(), count, kept, sections.prefix(), sections.footer());
     }
 
     /**

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.Property;
+import io.mortise.protocol.amqp.mapping.AddedAnnotations;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Expiration;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -154,7 +155,8 @@ record ForeignMessage(
         Map<String, @Nullable Object> simple = new LinkedHashMap<>();
         Map<String, Object> nested = new LinkedHashMap<>();
         boolean amqp = isFromAmqp();
-        FieldConversion.fromTable(basic.headers().without(DEATH_HEADER))
+        FieldConversion.fromTable(
+                        basic.headers().without(DEATH_HEADER).without(AddedAnnotations.HEADER))
                 .forEach(
                         (name, value) -> {
                             if (amqp

@@ -142,6 +142,8 @@ class StreamsTest {
                 Map<String, Object> headers = new HashMap<>();
                 if (i < 8) {
                     headers.put("x-stream-filter-value", i % 2 == 0 ? "even" : "odd");
+                } else if (i == 9) {
+                    headers.put("x-stream-filter-value", "");
                 }
                 channel.basicPublish(
                         "",

@@ -11,6 +11,7 @@ import io.mortise.spi.testing.CapturedLog;
 
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** The delivery limit and the dead letter queues of the setting {@code artemisQueues}. */
@@ -66,6 +68,19 @@ class ArtemisQueuesTest extends Amqp10Fixture {
                 .receiveBody(String.class, WAIT_MILLIS);
     }
 
+    private int browsed(String queue) {
+        try (JMSContext context = factory().createContext()) {
+            var messages = context.createBrowser(context.createQueue(queue)).getEnumeration();
+            int count = 0;
+            for (; messages.hasMoreElements(); messages.nextElement()) {
+                count++;
+            }
+            return count;
+        } catch (JMSException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private void putPolicy(String queue, String definition) {
         String body =
                 "{'name': '%s', 'pattern': '^%<s$', 'definition': %s}".formatted(queue, definition);
@@ -101,7 +116,8 @@ class ArtemisQueuesTest extends Amqp10Fixture {
                 .isEqualTo(10);
         assertThat(attempts(it -> it.createConsumer(topic), send, 50)).isEqualTo(10);
 
-        assertThat(List.of(next("jms.durable..billing.DLQ"), next("jms.DLQ"))).containsOnly("bad");
+        assertThat(List.of(next("jms.durable..billing.DLQ"), next("plain-subscribers.DLQ")))
+                .containsOnly("bad");
     }
 
     @Test
@@ -110,7 +126,13 @@ class ArtemisQueuesTest extends Amqp10Fixture {
 
         assertThat(attempts(name, 50)).isEqualTo(10);
 
-        assertThat(next("%s-%08x.DLQ".formatted(name.substring(0, 60), name.hashCode())))
+        assertThat(
+                        next(
+                                "%s-%s.DLQ"
+                                        .formatted(
+                                                name.substring(0, 50),
+                                                UUID.nameUUIDFromBytes(
+                                                        name.getBytes(StandardCharsets.UTF_8)))))
                 .isEqualTo("bad");
     }
 
@@ -167,5 +189,30 @@ class ArtemisQueuesTest extends Amqp10Fixture {
                             "ignores JMSXGroupID",
                             "artemisQueues");
         }
+    }
+
+    @Test
+    void aPolicyThatAlsoMatchesTheQueueDoesNotApplyToItsDeadLetters() throws Exception {
+        putPolicy("short.*", "{'max-length': 2, 'delivery-limit': 0}");
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(attempts("short", 50)).isEqualTo(1);
+        }
+
+        Await.until("all letters", () -> browsed("short.DLQ") == 3);
+    }
+
+    @Test
+    void lettersWaitWhileAnExclusiveQueueHasTheNameOfTheirQueue() throws Exception {
+        try (var log = new CapturedLog()) {
+            channel.queueDeclare("taken.DLQ", false, true, false, Map.of());
+            attempts("taken", 50);
+            Await.until("the warning", () -> log.text().contains("Delete that queue"));
+        }
+        assertThat(channel.messageCount("taken.DLQ")).isZero();
+
+        channel.queueDelete("taken.DLQ");
+
+        assertThat(next("taken.DLQ")).isEqualTo("bad");
     }
 }

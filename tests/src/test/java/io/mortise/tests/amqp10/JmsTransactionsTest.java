@@ -13,6 +13,8 @@ import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Map;
 
@@ -97,14 +99,18 @@ class JmsTransactionsTest extends Amqp10Fixture {
         assertThat(drain(jms(), queue)).containsExactly("next");
     }
 
-    @Test
-    void aReplyToARequesterThatIsGoneDoesNotFailTheCommit() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplyToARequesterThatIsGoneDoesNotFailTheCommit(boolean topic) throws Exception {
         JMSContext service = transacted();
         Queue requests = service.createQueue("quotes");
         try (JMSContext requester = factory().createContext()) {
             requester
                     .createProducer()
-                    .setJMSReplyTo(requester.createTemporaryQueue())
+                    .setJMSReplyTo(
+                            topic
+                                    ? requester.createTemporaryTopic()
+                                    : requester.createTemporaryQueue())
                     .send(requests, "price?");
         }
         JMSConsumer consumer = service.createConsumer(requests);

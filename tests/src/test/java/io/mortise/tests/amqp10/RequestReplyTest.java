@@ -26,10 +26,12 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +97,31 @@ class RequestReplyTest extends Amqp10Fixture {
                 .map(it -> it.name())
                 .filteredOn(it -> !it.startsWith("__"))
                 .isSubsetOf("price", "replies", "_INBOX", "amq.default", "amq.transient");
+    }
+
+    @Test
+    void onlyTheReplyIsRedirectedAndItKeepsABinaryCorrelationId() throws Exception {
+        respond(Client.AMQP, "price.binary");
+        byte[] id = {(byte) 0xFF, 0};
+        Mqtt5AsyncClient mqtt = mqtt();
+        var reply = new CompletableFuture<ByteBuffer>();
+        mqtt.publishes(
+                MqttGlobalPublishFilter.ALL,
+                it -> reply.complete(it.getCorrelationData().orElseThrow()));
+        mqtt.subscribeWith().topicFilter("replies").send().join();
+        mqtt.publishWith()
+                .topic("price/binary")
+                .responseTopic("replies")
+                .correlationData(id)
+                .send()
+                .join();
+        assertThat(reply.get(WAIT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(ByteBuffer.wrap(id));
+
+        var returned = new CompletableFuture<Integer>();
+        channel.addReturnListener(it -> returned.complete(it.getReplyCode()));
+        channel.basicPublish("", "replies", true, null, BODY);
+
+        assertThat(returned.get(WAIT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(312);
     }
 
     private Mqtt5AsyncClient mqtt() {

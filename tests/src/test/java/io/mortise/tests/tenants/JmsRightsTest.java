@@ -5,6 +5,8 @@ package io.mortise.tests.tenants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.tests.login.QuickPasswords;
+
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -20,6 +22,11 @@ import java.util.List;
 
 /** Logins, rights and quotas of AMQP 1.0 clients. */
 class JmsRightsTest extends TenantFixture {
+    @Override
+    String pluginSettings() {
+        return "plugins: {protocol-amqp: {artemisQueues: true}, " + QuickPasswords.SETTING + "}\n";
+    }
+
     private JmsConnectionFactory factory(String options) {
         return new JmsConnectionFactory(
                 "amqp://127.0.0.1:" + broker.port("amqp") + "?jms.connectTimeout=60000" + options);
@@ -179,6 +186,33 @@ class JmsRightsTest extends TenantFixture {
 
             assertThatThrownBy(() -> delaying.send(queue, "refused"))
                     .hasMessageContaining("amqp:resource-limit-exceeded");
+        }
+    }
+
+    @Test
+    void theDenialOfAQueueCoversItsParkedLetters() throws Exception {
+        Account account = tenant("bank");
+        Account eve = new Account("eve@bank", "bank").create(broker, "operator");
+        command(0, "acl add --tenant bank --user eve@bank --deny --resource queue pay");
+        try (JMSContext owner = jms(account);
+                JMSContext reader = jms(eve);
+                var amqp = account.amqp(broker)) {
+            owner.createProducer().send(owner.createQueue("pay"), "salary");
+            var channel = amqp.createChannel();
+            channel.basicReject(
+                    channel.basicGet("pay", false).getEnvelope().getDeliveryTag(), false);
+            Queue parked = owner.createQueue("pay.DLQ");
+            try (JMSContext peek = jms(account, JMSContext.SESSION_TRANSACTED, "")) {
+                assertThat(peek.createConsumer(parked).receive(60_000)).isNotNull();
+            }
+            owner.createProducer().send(parked, "other");
+
+            var consumer = reader.createConsumer(parked);
+
+            assertThat(consumer.receiveBody(String.class, 60_000)).isEqualTo("other");
+            assertThat(consumer.receiveNoWait()).isNull();
+            assertThat(owner.createConsumer(parked).receiveBody(String.class, 60_000))
+                    .isEqualTo("salary");
         }
     }
 }

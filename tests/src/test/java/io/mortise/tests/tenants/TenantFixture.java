@@ -54,9 +54,13 @@ abstract class TenantFixture {
                                 "protocol-amqp",
                                 "protocol-rocketmq",
                                 "connector-copy")
-                        .config("security: {anonymous: true}\n" + QuickPasswords.CONFIG)
+                        .config("security: {anonymous: true}\n" + pluginSettings())
                         .users(UsersFile.read("users.yaml", usersFile()))
                         .start();
+    }
+
+    String pluginSettings() {
+        return QuickPasswords.CONFIG;
     }
 
     @AfterAll

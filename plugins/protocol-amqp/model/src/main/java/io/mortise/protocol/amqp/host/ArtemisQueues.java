@@ -4,6 +4,8 @@ package io.mortise.protocol.amqp.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.UUID;
+
 /**
  * The defaults of a queue that JMS has created while the setting {@code artemisQueues} was on. Such
  * a queue also keeps {@linkplain #GROUP message groups} with one consumer each.
@@ -19,10 +21,14 @@ final class ArtemisQueues {
     private static final String SUFFIX = ".DLQ";
 
     private static final String PLAIN_SUBSCRIBER = "jms.subscriber-";
+
+    /** Outside the prefix {@code jms.}, to which subscribers have the rights. */
+    private static final String OF_PLAIN_SUBSCRIBERS = "plain-subscribers" + SUFFIX;
+
     private static final int MAX_NAME_BYTES = 255;
 
     /** The characters that remain of a name that is too long. Each has at most four bytes. */
-    private static final int KEPT_CHARACTERS = 60;
+    private static final int KEPT_CHARACTERS = 50;
 
     private ArtemisQueues() {}
 
@@ -32,12 +38,25 @@ final class ArtemisQueues {
      */
     static String deadLetterQueue(String queue) {
         if (queue.startsWith(PLAIN_SUBSCRIBER)) {
-            return "jms" + SUFFIX;
+            return OF_PLAIN_SUBSCRIBERS;
         }
         if (queue.getBytes(UTF_8).length + SUFFIX.length() <= MAX_NAME_BYTES) {
             return queue + SUFFIX;
         }
         String start = queue.substring(0, queue.offsetByCodePoints(0, KEPT_CHARACTERS));
-        return "%s-%08x%s".formatted(start, queue.hashCode(), SUFFIX);
+        return start + "-" + UUID.nameUUIDFromBytes(queue.getBytes(UTF_8)) + SUFFIX;
+    }
+
+    static boolean isDeadLetterQueue(String queue) {
+        return queue.endsWith(SUFFIX);
+    }
+
+    /** Returns a queue's name without the suffixes of dead letter queues. */
+    static String origin(String queue) {
+        int end = queue.length();
+        while (queue.startsWith(SUFFIX, end - SUFFIX.length())) {
+            end -= SUFFIX.length();
+        }
+        return queue.substring(0, end);
     }
 }

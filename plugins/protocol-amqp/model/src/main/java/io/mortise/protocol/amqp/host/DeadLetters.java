@@ -364,9 +364,14 @@ final class DeadLetters {
                     return true;
                 }
                 String parking = Objects.requireNonNull(target.routingKey());
-                if (host.queue(parking) == null) {
+                DeclaredQueue there = host.queue(parking);
+                if (there == null) {
                     pauseUntil(declareParking(parking));
                     return false;
+                } else if (!canPark(there)) {
+                    host.warnings().parkingTaken(queue.name());
+                    publisher.lane().execute(() -> hold(tag));
+                    return true;
                 }
             }
             if (!warned && delivery.stored().timestampMillis() < startMillis) {
@@ -401,8 +406,16 @@ final class DeadLetters {
             return mark == null;
         }
 
+        /** A client may have given the name to a queue that is meant for something else. */
+        private boolean canPark(DeclaredQueue parking) {
+            boolean subscription =
+                    parking.name().startsWith("jms.")
+                            && !host.table().bindingsTo(parking.name()).isEmpty();
+            return parking.durable() && !parking.autoDelete() && !subscription;
+        }
+
         private CompletionStage<?> declareParking(String name) {
-            var wanted = new DeclaredQueue.Request(name, true, false, null, FieldTable.EMPTY);
+            var wanted = new DeclaredQueue.Request(name, true, false, null, FieldTable.EMPTY, true);
             return host.declare(wanted, publisher.lane())
                     .whenComplete(
                             (_, failure) -> {

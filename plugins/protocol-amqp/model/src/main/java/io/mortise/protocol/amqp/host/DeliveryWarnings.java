@@ -121,6 +121,13 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    void parkingTaken(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' keeps its dead letters, because a temporary queue or a"
+                        + " subscription has the name of its dead letter queue. Delete that queue",
+                queue);
+    }
+
     void cannotPark(String queue) {
         warn(
                 "Queue '{}' in vhost '{}' keeps its dead letters, because its dead letter queue"

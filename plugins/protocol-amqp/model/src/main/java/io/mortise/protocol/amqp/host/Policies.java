@@ -230,8 +230,11 @@ public final class Policies {
      * @param artemis see {@link DeclaredQueue#isArtemis}
      */
     Effective ofQueue(String queue, Policy.Target type, boolean artemis) {
+        // A limit that was meant for a queue must not also delete its dead letters.
+        boolean parked = artemis && ArtemisQueues.isDeadLetterQueue(queue);
         return effective(
                 queue,
+                parked ? ArtemisQueues.origin(queue) : null,
                 it ->
                         it.target().isQueue(type)
                                 && PolicyKeys.areForQueue(type, artemis, it.definition().keySet()));
@@ -287,12 +290,17 @@ public final class Policies {
 
     /** Returns the policies that apply to an exchange name, whether or not the exchange exists. */
     public Effective ofExchange(String exchange) {
-        return effective(exchange, it -> it.target().isExchange());
+        return effective(exchange, null, it -> it.target().isExchange());
     }
 
-    private Effective effective(String name, Predicate<Policy> isFor) {
-        Policy policy = first(Kind.POLICY, name, isFor);
-        Policy operators = first(Kind.OPERATOR_POLICY, name, isFor);
+    /** Leaves out the user policies that also match {@code except}, unless that is null. */
+    private Effective effective(String name, @Nullable String except, Predicate<Policy> isFor) {
+        Policy policy =
+                first(
+                        Kind.POLICY,
+                        name,
+                        it -> isFor.test(it.policy) && (except == null || !it.matches(except)));
+        Policy operators = first(Kind.OPERATOR_POLICY, name, it -> isFor.test(it.policy));
         Map<String, Object> merged = new HashMap<>();
         if (policy != null) {
             merged.putAll(policy.definition());
@@ -310,9 +318,9 @@ public final class Policies {
         return new Effective(policy, operators, Map.copyOf(merged));
     }
 
-    private @Nullable Policy first(Kind kind, String name, Predicate<Policy> isFor) {
+    private @Nullable Policy first(Kind kind, String name, Predicate<Entry> isFor) {
         return of(kind).values().stream()
-                .filter(it -> isFor.test(it.policy) && it.matches(name))
+                .filter(it -> isFor.test(it) && it.matches(name))
                 .map(Entry::policy)
                 .max(Comparator.comparingLong(Policy::priority))
                 .orElse(null);

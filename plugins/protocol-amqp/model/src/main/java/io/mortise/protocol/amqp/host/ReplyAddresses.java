@@ -5,6 +5,8 @@ package io.mortise.protocol.amqp.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -14,24 +16,39 @@ import io.mortise.spi.record.HeaderNames;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.regex.Pattern;
 
 /**
  * Translates reply addresses between AMQP, where they name a queue, and the other protocols, where
  * they name a topic. Thread-safe.
  */
 public final class ReplyAddresses {
-    /** The number of addresses that are remembered, of at most 255 bytes each. */
+    /** The number of requests that are remembered. */
     private static final int MAX_EXPECTED = 10_000;
+
+    /** The prefix with which JMS shows a binary id of AMQP 1.0 in hexadecimal. */
+    private static final String BINARY_ID = "ID:AMQP_BINARY:";
+
+    private static final Pattern BINARY_ID_TEXT = Pattern.compile(BINARY_ID + "([0-9A-F]{2})+");
+    private static final int MAX_BINARY_ID_BYTES = (255 - BINARY_ID.length()) / 2;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private static final String TEMPORARY_TOPIC = "/exchanges/jms.temporary-";
 
+    /** A reply, with its key in {@code amq.topic}. */
+    public record Reply(String key, BasicProperties properties) {}
+
+    private record Request(String responder, String address, @Nullable String correlationId) {}
+
     private final VirtualHost host;
 
-    /** The reply addresses of other protocols' requests, oldest first. Guarded by itself. */
-    private final SequencedSet<String> expected = new LinkedHashSet<>();
+    /** The deliveries of other protocols' requests, oldest first. Guarded by itself. */
+    private final SequencedMap<Request, Long> expected = new LinkedHashMap<>();
 
     /** Spares publishers the look-up and the lock until the first such request. */
     private volatile boolean expectsAny;
@@ -69,27 +86,69 @@ public final class ReplyAddresses {
         return isQueue ? host.addressOf(replyTo).toString() : null;
     }
 
-    /** Remembers the reply address of another protocol's request that a 0-9-1 consumer gets. */
-    public void expect(String address) {
+    /**
+     * Remembers another protocol's request that a 0-9-1 consumer gets.
+     *
+     * @return the properties for that consumer, which show a binary correlation id as text
+     */
+    public BasicProperties expect(String user, BasicProperties request) {
+        BasicProperties shown = request;
+        FieldValue binary = request.headers().get(HeaderNames.CORRELATION_ID);
+        if (!request.has(Property.CORRELATION_ID)
+                && binary != null
+                && binary.value() instanceof LongString id
+                && id.bytes().length <= MAX_BINARY_ID_BYTES) {
+            shown =
+                    request.change()
+                            .text(Property.CORRELATION_ID, BINARY_ID + HEX.formatHex(id.bytes()))
+                            .build();
+        }
+        var key =
+                new Request(
+                        user,
+                        Objects.requireNonNull(shown.text(Property.REPLY_TO)),
+                        shown.text(Property.CORRELATION_ID));
         synchronized (expected) {
             expectsAny = true;
-            expected.addLast(address);
+            expected.putLast(key, expected.getOrDefault(key, 0L) + 1);
             if (expected.size() > MAX_EXPECTED) {
-                expected.removeFirst();
+                expected.pollFirstEntry();
             }
         }
+        return shown;
     }
 
     /**
-     * Returns the key in {@code amq.topic} of a reply that a responder sends to the default
-     * exchange, or null if the name is that of a queue or of no request.
+     * Returns a message to the default exchange as a reply, or null if its key is the name of a
+     * queue, or if it answers no request that the user got. A request without a correlation id has
+     * one reply.
      */
-    public @Nullable String keyOfReply(String queue) {
+    public @Nullable Reply asReply(String user, String queue, BasicProperties message) {
         if (!expectsAny || host.queue(queue) != null) {
             return null;
         }
+        String id = message.text(Property.CORRELATION_ID);
         synchronized (expected) {
-            return expected.contains(queue) ? Addresses.sharedKey(queue) : null;
+            if (id != null && expected.containsKey(new Request(user, queue, id))) {
+                return new Reply(Addresses.sharedKey(queue), withBinaryId(message, id));
+            }
+            var withoutId = new Request(user, queue, null);
+            if (!expected.containsKey(withoutId)) {
+                return null;
+            }
+            expected.computeIfPresent(withoutId, (_, count) -> count > 1 ? count - 1 : null);
+            return new Reply(Addresses.sharedKey(queue), message);
         }
+    }
+
+    private static BasicProperties withBinaryId(BasicProperties reply, String id) {
+        if (!BINARY_ID_TEXT.matcher(id).matches()) {
+            return reply;
+        }
+        byte[] binary = HEX.parseHex(id, BINARY_ID.length(), id.length());
+        return reply.change()
+                .text(Property.CORRELATION_ID, null)
+                .build()
+                .withLogHeaders(List.of(new Header(HeaderNames.CORRELATION_ID, binary)));
     }
 }

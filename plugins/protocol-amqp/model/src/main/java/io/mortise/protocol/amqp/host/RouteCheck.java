@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.mapping.DeadLetter;
+import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -92,15 +94,20 @@ final class RouteCheck {
         }
         StoredMessage stored = routed.stored();
         return stored != null
-                        && host.table().hasTaps()
+                        && (host.table().hasTaps() || wasParked(routed.letter()))
                         && (targets.chosen() || targets.topicOfExchange() != null)
                 ? refusalOfTaps(queue, stored, authors)
                 : null;
     }
 
+    private static boolean wasParked(DeadLetter letter) {
+        return Deaths.queues(letter.properties().headers()).stream()
+                .anyMatch(ArtemisQueues::isDeadLetterQueue);
+    }
+
     /**
-     * The readers of a topic do not check a message's taps, so a tapped message enters one only if
-     * the route's authors may read it.
+     * The readers of a topic do not check a message's taps or former queues, so a tapped or parked
+     * message enters one only if the route's authors may read it.
      */
     private @Nullable String refusalOfTaps(
             String queue, StoredMessage stored, List<RouteAuthor> authors) {
@@ -116,7 +123,7 @@ final class RouteCheck {
                             author.in(host.tenant()),
                             author.host());
             if (!taps.readableIn(queue).test(stored)) {
-                return "user '%s' may not read a queue or exchange that a binding taps"
+                return "user '%s' may not read a queue or exchange that the letter was tapped or parked from"
                         .formatted(author.user());
             }
         }

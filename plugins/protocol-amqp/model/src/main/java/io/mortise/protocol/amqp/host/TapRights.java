@@ -4,6 +4,8 @@ package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;
+import io.mortise.protocol.amqp.mapping.DeadLetter;
+import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Words;
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
  * <p>A binding does not record its author, and may be older than the rules or than this check. So
  * the right is required both to create a tap and to receive its messages.
  *
- * <p>Not thread-safe. In a virtual host without taps, testing a message only reads a counter.
+ * <p>Not thread-safe. Without taps and denied queues, testing a message only reads counters.
  */
 public final class TapRights {
     private final Security security;
@@ -39,6 +41,7 @@ public final class TapRights {
     private final Map<ResourceType, Optional<Predicate<String>>> denials =
             new EnumMap<>(ResourceType.class);
     private long denialsVersion = -1;
+    private @Nullable OutboundMapping mapping;
 
     TapRights(Security security, VirtualHost virtualHost, Principal user, String host) {
         this.security = security;
@@ -77,7 +80,29 @@ public final class TapRights {
 
     /** Returns a test for the borrowed messages of a queue that the user may receive. */
     Predicate<StoredMessage> readableIn(String queue) {
-        return new TapFilter(virtualHost, queue, this::mayRead, this::allow);
+        return new TapFilter(virtualHost, queue, this::mayRead, this::allow)
+                .and(message -> !isParkedFromDeniedQueue(message, queue));
+    }
+
+    /** Nobody sets up the route to a queue's own dead letter queue, so it grants nothing. */
+    private boolean isParkedFromDeniedQueue(StoredMessage message, String queue) {
+        if (denied(ResourceType.QUEUE).isEmpty()) {
+            return false;
+        }
+        if (mapping == null) {
+            mapping = new OutboundMapping();
+        }
+        List<String> formerQueues = DeadLetter.formerQueues(mapping, message);
+        for (String former : formerQueues) {
+            DeclaredQueue source = virtualHost.queue(former);
+            String parking = ArtemisQueues.deadLetterQueue(former);
+            if ((source == null || source.isArtemis())
+                    && (parking.equals(queue) || formerQueues.contains(parking))
+                    && isDenied(ResourceType.QUEUE, former)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayReadAll(ResourceType type, String topic) {

@@ -137,7 +137,7 @@ public final class Deaths {
     }
 
     /** Returns the names of the queues in which a message has died. */
-    static List<String> queues(FieldTable headers) {
+    public static List<String> queues(FieldTable headers) {
         return all(headers).stream()
                 .flatMap(death -> Stream.ofNullable(text(death, "queue")))
                 .toList();

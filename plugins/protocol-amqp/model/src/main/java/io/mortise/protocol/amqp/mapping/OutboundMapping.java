@@ -17,8 +17,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +39,7 @@ public final class OutboundMapping {
     private String exchange = "";
     private String routingKey = "";
     private ByteBuf properties = Unpooled.EMPTY_BUFFER;
-    private @Nullable String foreignReplyTo;
+    private boolean foreignRequest;
 
     /**
      * Loads a message. The accessors return its values until the next call.
@@ -54,7 +52,7 @@ public final class OutboundMapping {
             loadForeign(message);
             return;
         }
-        foreignReplyTo = null;
+        foreignRequest = false;
         int length = origin.readableBytes();
         int start = own.readerIndex();
         if (own.readableBytes() > length
@@ -83,9 +81,9 @@ public final class OutboundMapping {
         return properties;
     }
 
-    /** Returns the reply address of a message from another protocol, or null. */
-    public @Nullable String foreignReplyTo() {
-        return foreignReplyTo;
+    /** Returns true for a message from another protocol that has a reply address. */
+    public boolean isForeignRequest() {
+        return foreignRequest;
     }
 
     /** Adds the {@link AddedAnnotations} of the loaded message as headers. */
@@ -124,7 +122,7 @@ public final class OutboundMapping {
             foreignHeader(header, builder, headers);
         }
         BasicProperties derived = builder.headers(FieldTable.of(headers)).build();
-        foreignReplyTo = derived.text(Property.REPLY_TO);
+        foreignRequest = derived.has(Property.REPLY_TO);
         properties = derived.asBuffer();
     }
 

@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicCancel;
 import io.mortise.protocol.amqp.codec.method.BasicDeliver;
@@ -100,12 +101,12 @@ class Deliveries implements QueueListener {
 
     /** Writes the message that the mapping was loaded with. */
     void send(long tag, boolean redelivered, StoredMessage message) {
-        String replyTo = mapping.foreignReplyTo();
-        if (replyTo != null) {
-            replies.expect(replyTo);
-        }
         ByteBuf body = message.payload();
         ByteBuf properties = mapping.properties();
+        if (mapping.isForeignRequest()) {
+            BasicProperties request = BasicProperties.read(properties.duplicate());
+            properties = replies.expect(channel.connection().userName(), request).asBuffer();
+        }
         long bytes = (long) properties.readableBytes() + body.readableBytes();
         channel.connection()
                 .frames()

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.BasicReturn;
+import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.Expiration;
@@ -21,6 +22,8 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -43,8 +46,14 @@ final class PublishHandler {
     void onPublish(ClientChannel channel, BasicPublish given, BasicProperties sent, ByteBuf body) {
         try {
             check(channel.connection(), given, sent);
-            BasicPublish method = toRequester(channel.connection(), given);
-            BasicProperties properties = withReplyQueue(channel, sent);
+            ReplyAddresses.Reply reply = asReply(channel.connection(), given, sent);
+            // The requester has no queue, so a mandatory reply would be returned.
+            BasicPublish method =
+                    reply == null
+                            ? given
+                            : new BasicPublish(0, Exchange.AMQ_TOPIC, reply.key(), false, false);
+            BasicProperties properties =
+                    withReplyQueue(channel, reply == null ? sent : reply.properties());
             Targets targets = targets(channel.connection(), method, properties).admitted();
             if (channel.connection().quota().isLimited() && !admit(channel, method, sent, body)) {
                 return;
@@ -189,14 +198,12 @@ final class PublishHandler {
         router.checkUserId(client, properties.text(Property.USER_ID));
     }
 
-    /** Redirects a reply to the topic of a requester that uses another protocol. */
-    private BasicPublish toRequester(ClientConnection client, BasicPublish method) {
-        String key =
-                method.exchange().equals(Exchange.DEFAULT)
-                        ? router.replies(client).keyOfReply(method.routingKey())
-                        : null;
-        // The requester has no queue, so a mandatory reply would be returned.
-        return key == null ? method : new BasicPublish(0, Exchange.AMQ_TOPIC, key, false, false);
+    /** Returns null unless the message answers a requester that uses another protocol. */
+    private ReplyAddresses.@Nullable Reply asReply(
+            ClientConnection client, BasicPublish method, BasicProperties sent) {
+        return method.exchange().equals(Exchange.DEFAULT)
+                ? router.replies(client).asReply(client.userName(), method.routingKey(), sent)
+                : null;
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.Set;
  * x-stream-filter-value}.
  *
  * @param values the accepted values, or null to accept all messages
- * @param unfiltered whether messages without the header are accepted too
+ * @param unfiltered whether messages without the header, or with an empty one, are accepted too
  */
 public record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
     private static final String VALUE = "x-stream-filter-value";
@@ -47,6 +47,7 @@ public record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
             return true;
         }
         FieldValue value = properties.headers().get(VALUE);
-        return value == null ? unfiltered : values.contains(String.valueOf(value.value()));
+        String text = value == null ? "" : String.valueOf(value.value());
+        return (text.isEmpty() && unfiltered) || (value != null && values.contains(text));
     }
 }

@@ -214,8 +214,8 @@ final class ConsumerSource extends QueueReader {
     }
 
     private void retry(long tag, Modified outcome) {
-        long dueMillis = Modification.of(outcome).dueMillis();
         long nowMillis = link().services().context().clock().wallMillis();
+        long dueMillis = Modification.of(outcome, nowMillis).dueMillis();
         if (dueMillis > nowMillis) {
             consumer.retryAfter(tag, dueMillis - nowMillis, outcome.isDeliveryFailed());
         } else {

@@ -73,8 +73,14 @@ final class LocalTransaction {
         deliveries.add(delivery);
     }
 
-    /** A reply to a requester that is gone is dropped, or its request would return for ever. */
-    private static Targets route(Publication publication) {
+    /**
+     * Returns the targets of a message, or null if it has none. A reply to a requester that is gone
+     * is dropped, or its request would return for ever.
+     */
+    private static @Nullable Targets route(Publication publication) {
+        if (publication.isToDeletedTemporaryTopic()) {
+            return null;
+        }
         Targets targets = publication.routeInTransaction();
         if (publication.isUnroutable(targets) && !publication.isToTemporaryQueue()) {
             throw publication.unroutable();
@@ -100,11 +106,11 @@ final class LocalTransaction {
 
     /** Commits. The stage completes on the event loop. */
     CompletionStage<Void> commit() {
-        List<Targets> routes = new ArrayList<>();
+        List<Runnable> records = new ArrayList<>();
         List<PublishCallback> callbacks = new ArrayList<>();
         CompletionStage<Void> committed;
         try {
-            committed = prepare(routes, callbacks).commit();
+            committed = prepare(records, callbacks).commit();
         } catch (RuntimeException e) {
             committed = CompletableFuture.failedFuture(e);
         }
@@ -117,8 +123,8 @@ final class LocalTransaction {
                                             Reason.INVALID_TRANSACTION,
                                             "the transaction has failed");
                     callbacks.forEach(it -> it.completed(refusal));
-                    for (int i = 0; cause == null && i < routes.size(); i++) {
-                        publications.get(i).record(routes.get(i));
+                    if (cause == null) {
+                        records.forEach(Runnable::run);
                     }
                     releasePublications();
                     deliveries.forEach(
@@ -127,7 +133,7 @@ final class LocalTransaction {
                 connection.executor());
     }
 
-    private Transaction prepare(List<Targets> routes, List<PublishCallback> callbacks) {
+    private Transaction prepare(List<Runnable> records, List<PublishCallback> callbacks) {
         if (failure != null) {
             throw failure;
         }
@@ -140,9 +146,11 @@ final class LocalTransaction {
                         connection);
         for (Publication publication : publications) {
             Targets targets = route(publication);
-            routes.add(targets);
             publication.delivery().published();
-            publication.append(publisher, targets, _ -> {});
+            if (targets != null) {
+                records.add(() -> publication.record(targets));
+                publication.append(publisher, targets, _ -> {});
+            }
         }
         deliveries.forEach(it -> it.prepare(transaction));
         return transaction;

@@ -119,7 +119,10 @@ final class ManagementNode implements MessageSource {
             respond(
                     request,
                     new ManagementCall.Response(
-                            text.startsWith("inequivalent arg") ? 409 : 400, text));
+                            text.startsWith("inequivalent arg") || text.startsWith("invalid arg")
+                                    ? 409
+                                    : 400,
+                            text));
         }
     }
 

@@ -78,6 +78,12 @@ record Publication(
         return address.isQueue() && TEMPORARY_QUEUES.stream().anyMatch(address.key()::startsWith);
     }
 
+    /** Returns true for a message to a temporary topic whose requester has disconnected. */
+    boolean isToDeletedTemporaryTopic() {
+        return address.exchange().startsWith("jms.temporary-")
+                && session.connection().enteredHost().table().exchange(address.exchange()) == null;
+    }
+
     /** Returns the error for an unroutable message. */
     RuntimeException unroutable() {
         return address.isQueue()

@@ -40,6 +40,9 @@ final class PublishReceiver implements ReceivingLink.Receiver {
     @Override
     public void receive(IncomingDelivery delivery) {
         Publication publication = read(delivery);
+        if (publication.isToDeletedTemporaryTopic() && addToTransaction(publication)) {
+            return;
+        }
         Targets targets = publication.route();
         admit(publication);
         if (targets.routed() || !publication.address().createsQueue()) {
@@ -88,6 +91,7 @@ final class PublishReceiver implements ReceivingLink.Receiver {
                 PublishMapping.map(
                         message,
                         connection.handshake().containerId(),
+                        connection.services().settings().artemisQueues(),
                         services.context().clock().wallMillis()),
                 body);
     }
@@ -108,15 +112,23 @@ final class PublishReceiver implements ReceivingLink.Receiver {
                 .published(publication.body().readableBytes(), !publication.delivery().isSettled());
     }
 
+    /** Returns false if the message belongs to no transaction. */
+    private boolean addToTransaction(Publication publication) {
+        if (!(publication.delivery().state() instanceof TransactionalState state)) {
+            return false;
+        }
+        connection.transactions().get(state.getTxnId()).add(publication);
+        link.report(publication.delivery(), Accepted.getInstance());
+        return true;
+    }
+
     private void publish(Publication publication, Targets targets) {
         IncomingDelivery delivery = publication.delivery();
         NodeAddress address = publication.address();
         if (publication.properties().has(Property.APP_ID)) { // That is the group id.
             warnOfIgnoredGroup(targets);
         }
-        if (delivery.state() instanceof TransactionalState state) {
-            connection.transactions().get(state.getTxnId()).add(publication);
-            link.report(delivery, Accepted.getInstance());
+        if (addToTransaction(publication)) {
             return;
         }
         boolean unroutable = publication.isUnroutable(targets);

@@ -67,7 +67,7 @@ final class SentDelivery {
         }
         Outcome outcome = given == null ? link.defaultOutcome() : given;
         if (outcome instanceof Modified modified) {
-            link.source().annotate(queueTag, Modification.of(modified).annotations());
+            link.source().annotate(queueTag, Modification.of(modified, 0).annotations());
         }
         if (state instanceof TransactionalState transactional) {
             link.connection().transactions().get(transactional.getTxnId()).add(this);

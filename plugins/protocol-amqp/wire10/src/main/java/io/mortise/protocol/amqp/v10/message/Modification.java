@@ -26,7 +26,7 @@ public record Modification(FieldTable annotations, long dueMillis) {
      *
      * @throws ConditionException if an annotation is invalid
      */
-    public static Modification of(Modified outcome) {
+    public static Modification of(Modified outcome, long nowMillis) {
         Map<Symbol, Object> given = outcome.getMessageAnnotations();
         if (given == null || given.isEmpty()) {
             return NONE;
@@ -43,7 +43,11 @@ public record Modification(FieldTable annotations, long dueMillis) {
                 throw ConditionException.invalid(
                         "an outcome cannot set the annotation '" + name + "'");
             } else if (name.equals(AnnotationNames.DELIVERY_TIME)) {
-                dueMillis = millis(each.getValue());
+                dueMillis = millis(name, each.getValue());
+            } else if (name.equals(AnnotationNames.DELIVERY_DELAY)) {
+                dueMillis =
+                        nowMillis
+                                + Math.clamp(millis(name, each.getValue()), 0, Long.MAX_VALUE / 2);
             } else {
                 kept.put(name, each.getValue());
             }
@@ -51,14 +55,13 @@ public record Modification(FieldTable annotations, long dueMillis) {
         return new Modification(FieldConversion.toTable(kept), dueMillis);
     }
 
-    private static long millis(Object time) {
+    private static long millis(String name, Object time) {
         return switch (time) {
             case Instant instant -> instant.toEpochMilli();
             case Date date -> date.toInstant().toEpochMilli();
             case Number number -> number.longValue();
             case null, default ->
-                    throw ConditionException.invalid(
-                            AnnotationNames.DELIVERY_TIME + " must be a timestamp or a number");
+                    throw ConditionException.invalid(name + " must be a timestamp or a number");
         };
     }
 }

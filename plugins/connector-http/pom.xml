@@ -15,7 +15,7 @@
 
     <artifactId>mortise-connector-http</artifactId>
     <name>Mortise connector: HTTP</name>
-    <description>Webhooks out and in, and calls to model servers.</description>
+    <description>Webhooks out and in, calls to model servers, and sinks for InfluxDB and ClickHouse.</description>
 
     <properties>
         <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson com.sun.net.httpserver</mortise.architecture.libraries>

@@ -3,17 +3,24 @@
 package io.mortise.connector.http;
 
 import io.mortise.connector.http.enrich.EnrichProcessor;
+import io.mortise.connector.http.sink.ClickHouseSink;
 import io.mortise.connector.http.sink.HttpSink;
+import io.mortise.connector.http.sink.InfluxSink;
 import io.mortise.connector.http.source.HttpSource;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Provides the HTTP sink, the HTTP source and the processor {@code enrich}. */
+/** Provides the HTTP sink and source, the processor {@code enrich} and the database sinks. */
 public final class HttpConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {
-        return List.of(new HttpSink(), new HttpSource(), new EnrichProcessor());
+        return List.of(
+                new HttpSink(),
+                new HttpSource(),
+                new EnrichProcessor(),
+                new InfluxSink(),
+                new ClickHouseSink());
     }
 }

@@ -38,13 +38,18 @@ public final class Webhook implements AutoCloseable {
     private final Duration timeout;
     private final HttpClient client;
 
-    public Webhook(TaskContext context) {
-        this(context, context.plugin().scheduler()::execute);
+    /** Creates a client that uses the given settings in place of the connector's own. */
+    public Webhook(TaskContext context, Settings settings) {
+        this(context, settings, context.plugin().scheduler()::execute);
     }
 
     /** Creates a client that runs the steps of its exchanges on an executor. */
     public Webhook(TaskContext context, Executor executor) {
-        this.settings = context.settings();
+        this(context, context.settings(), executor);
+    }
+
+    private Webhook(TaskContext context, Settings settings, Executor executor) {
+        this.settings = settings;
         this.clock = context.plugin().clock();
         this.guard = new AddressGuard(context.plugin().config().optional("deniedAddresses"));
         this.signature =
@@ -143,6 +148,22 @@ public final class Webhook implements AutoCloseable {
         HttpRequest request =
                 request(settings).uri(url).version(HttpClient.Version.HTTP_1_1).build();
         return new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await().statusCode();
+    }
+
+    /**
+     * Posts a body to a URL of the server, without the headers of a webhook.
+     *
+     * @return the response, with only the start of its body
+     */
+    public HttpResponse<byte[]> post(URI url, byte[] body)
+            throws IOException, InterruptedException, DeniedAddressException {
+        HttpRequest request =
+                request(settings)
+                        .uri(url)
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .POST(BodyPublishers.ofByteArray(body))
+                        .build();
+        return new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await();
     }
 
     private WebhookResponse answer(HttpRequest request)

@@ -31,6 +31,11 @@ public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
         MISCONFIGURED
     }
 
+    /** Returns a copy with another meaning, for a server whose status codes are not sufficient. */
+    public WebhookResponse as(Meaning other) {
+        return new WebhookResponse(other, waitMillis, text);
+    }
+
     static WebhookResponse of(HttpResponse<byte[]> response, Instant now) {
         int status = response.statusCode();
         String body = new String(response.body(), UTF_8).replaceAll("\\s+", " ").strip();

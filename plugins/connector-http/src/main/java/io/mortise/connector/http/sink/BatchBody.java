@@ -8,8 +8,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 
-import io.mortise.spi.connector.SinkRecord;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
@@ -60,21 +58,24 @@ enum BatchBody {
     }
 
     /**
-     * Builds the body. A tombstone is JSON {@code null} in a batch, and otherwise an empty body.
+     * Returns a value's part of a body. A tombstone is JSON null in a batch, and otherwise empty.
      */
-    byte[] of(List<SinkRecord> records) {
+    byte[] part(byte @Nullable [] value) {
+        if (value == null) {
+            return this == VALUE ? new byte[0] : NONE;
+        }
+        return this == LINES ? onOneLine(value) : value;
+    }
+
+    /** Builds the body from the results of {@link #part}. */
+    byte[] of(List<Destination.Row> rows) {
         var body = new ByteArrayOutputStream();
         body.writeBytes(begin);
-        for (int i = 0; i < records.size(); i++) {
+        for (int i = 0; i < rows.size(); i++) {
             if (i > 0) {
                 body.writeBytes(between);
             }
-            byte[] value = records.get(i).value();
-            if (value != null) {
-                body.writeBytes(this == LINES ? onOneLine(value) : value);
-            } else if (this != VALUE) {
-                body.writeBytes(NONE);
-            }
+            body.writeBytes(rows.get(i).bytes());
         }
         body.writeBytes(end);
         return body.toByteArray();

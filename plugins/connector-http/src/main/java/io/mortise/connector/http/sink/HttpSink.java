@@ -4,9 +4,7 @@ package io.mortise.connector.http.sink;
 
 import io.mortise.connector.http.client.Signature;
 import io.mortise.connector.http.client.Webhook;
-import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.spi.connector.Guarantee;
-import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -16,7 +14,6 @@ import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.connector.TrustedCertificates;
 
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,15 +105,7 @@ public final class HttpSink implements SinkConnector {
 
     @Override
     public void test(TaskContext context) throws Exception {
-        try (var webhook = new Webhook(context)) {
-            WebhookResponse answer = webhook.reach();
-            if (answer.meaning() == WebhookResponse.Meaning.LATER) {
-                throw new RetriableException(answer.text(), null);
-            }
-        } catch (IOException unreachable) {
-            throw new RetriableException(
-                    "no answer from " + context.settings().text("url"), unreachable);
-        }
+        Probe.run(context, context.settings(), Webhook::reach);
     }
 
     /** A repeated request has the same ID, which lets the server detect duplicates. */
@@ -132,7 +121,7 @@ public final class HttpSink implements SinkConnector {
 
     @Override
     public SinkTask task(TaskContext context) {
-        return new HttpSinkTask(context);
+        return new HttpSinkTask(context, new WebhookDestination(context));
     }
 
     /** An empty value is not JSON, so a receiver of JSON would refuse it. */

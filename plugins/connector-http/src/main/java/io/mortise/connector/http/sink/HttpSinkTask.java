@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
+import io.mortise.connector.http.sink.Destination.Row;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.PartialWriteException;
@@ -20,17 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Sends records in order, with one record or one batch per request. */
 final class HttpSinkTask implements SinkTask {
     private final TaskContext context;
     private final Clock clock;
-    private final BatchBody body;
+    private final Destination destination;
     private final boolean tolerant;
     private @Nullable Webhook webhook;
 
@@ -40,10 +38,10 @@ final class HttpSinkTask implements SinkTask {
     /** The number of records of the current batch that were delivered or rejected. */
     private int completed;
 
-    HttpSinkTask(TaskContext context) {
+    HttpSinkTask(TaskContext context, Destination destination) {
         this.context = context;
         this.clock = context.plugin().clock();
-        this.body = BatchBody.of(context.settings().text("body"));
+        this.destination = destination;
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
@@ -56,7 +54,7 @@ final class HttpSinkTask implements SinkTask {
                     "the server asked to wait for another " + (wait + 999) / 1_000 + " s", null);
         }
         if (webhook == null) {
-            webhook = new Webhook(context);
+            webhook = new Webhook(context, destination.clientSettings());
         }
         return Map.of(); // the broker stores the positions
     }
@@ -72,43 +70,35 @@ final class HttpSinkTask implements SinkTask {
     }
 
     private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
-        List<SinkRecord> batch = new ArrayList<>();
+        List<Row> batch = new ArrayList<>();
+        long bytes = 0;
         for (SinkRecord record : records) {
-            boolean fits = body.takes(record.value());
-            if (fits) {
-                batch.add(record);
-            }
-            if (!fits || body == BatchBody.VALUE) {
+            try {
+                byte[] encoded = destination.encode(record);
+                bytes = (batch.isEmpty() ? 0 : bytes) + encoded.length;
+                batch.add(new Row(record, encoded));
+            } catch (RecordMappingException invalid) {
                 sendAll(batch, rejections);
+                reject(record, invalid.getMessage(), rejections);
             }
-            if (!fits) {
-                reject(record, "the value is not valid JSON", rejections);
+            if (destination.isFull(bytes)) {
+                sendAll(batch, rejections);
             }
         }
         sendAll(batch, rejections);
     }
 
-    private void sendAll(List<SinkRecord> batch, Rejections rejections) throws Exception {
+    private void sendAll(List<Row> batch, Rejections rejections) throws Exception {
         if (!batch.isEmpty()) {
             send(List.copyOf(batch), rejections);
             batch.clear();
         }
     }
 
-    private void send(List<SinkRecord> records, Rejections rejections) throws Exception {
-        SinkRecord first = records.getFirst();
-        String id =
-                "%s-%s-%d-%d"
-                        .formatted(
-                                context.connector(),
-                                context.qualifiedTopic(first.topic()),
-                                first.partition(),
-                                first.offset());
-        boolean alone = records.size() == 1;
-        Map<String, String> headers = alone ? about(first) : Map.of();
+    private void send(List<Row> records, Rejections rejections) throws Exception {
         WebhookResponse answer;
         try {
-            answer = open().send(alone ? id : id + "-" + records.size(), headers, body.of(records));
+            answer = destination.send(open(), records);
         } catch (ProtocolException garbage) {
             throw new RetriableException(
                     "the response from "
@@ -126,8 +116,8 @@ final class HttpSinkTask implements SinkTask {
                 throw new RetriableException(answer.text(), null);
             }
             case INVALID -> {
-                if (alone) {
-                    reject(first, answer.text(), rejections);
+                if (records.size() == 1) {
+                    reject(records.getFirst().record(), answer.text(), rejections);
                 } else { // bisect the batch to find the rejected record
                     int half = records.size() / 2;
                     send(records.subList(0, half), rejections);
@@ -152,20 +142,6 @@ final class HttpSinkTask implements SinkTask {
         }
         rejections.add(List.of(rejected));
         completed++;
-    }
-
-    /** Returns the headers that identify a record. The key is URL-encoded, as it may be binary. */
-    private static Map<String, String> about(SinkRecord record) {
-        Map<String, String> headers = new TreeMap<>();
-        headers.put("mortise-topic", record.topic());
-        headers.put("mortise-partition", Integer.toString(record.partition()));
-        headers.put("mortise-offset", Long.toString(record.offset()));
-        byte[] key = record.key();
-        if (key != null) {
-            // ISO 8859-1 maps each byte to one character, so binary keys are preserved.
-            headers.put("mortise-key", URLEncoder.encode(new String(key, ISO_8859_1), ISO_8859_1));
-        }
-        return headers;
     }
 
     private Webhook open() {

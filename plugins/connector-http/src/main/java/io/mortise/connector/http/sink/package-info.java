@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The HTTP sink: sends records as webhooks. */
+/** The sinks that write over HTTP: webhooks, InfluxDB and ClickHouse. */
 @NullMarked
 package io.mortise.connector.http.sink;
 

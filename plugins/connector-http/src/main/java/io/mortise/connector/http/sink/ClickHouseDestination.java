@@ -1,0 +1,239 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.http.sink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import io.mortise.connector.http.client.Webhook;
+import io.mortise.connector.http.client.WebhookResponse;
+import io.mortise.connector.http.client.WebhookResponse.Meaning;
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.StrictUtf8;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.TaskContext;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Inserts rows in the format JSONEachRow. Failures are classified by ClickHouse's error code,
+ * because it answers many invalid values with the same status as its own faults.
+ */
+final class ClickHouseDestination implements Destination {
+    private static final String TOKEN = "insert_deduplication_token";
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final Pattern CODE = Pattern.compile("^Code: (\\d{1,9})", Pattern.MULTILINE);
+
+    /** The codes for a value that cannot be parsed, does not fit, or violates a constraint. */
+    private static final Set<Integer> INVALID_ROW =
+            Set.of(6, 25, 26, 27, 38, 41, 69, 72, 117, 130, 131, 321, 349, 376, 407, 441, 467, 469);
+
+    /** The codes that blame a row only if the message names the member that was being read. */
+    private static final Set<Integer> INVALID_MEMBER =
+            Set.of(32, 33, 36, 49, 53, 70, 632, 675, 676, 691);
+
+    /** The codes for an unknown table or database, a failed login and missing rights. */
+    private static final Set<Integer> MISCONFIGURED =
+            Set.of(60, 81, 192, 193, 194, 195, 291, 497, 516);
+
+    private static final int TOO_MANY_PARTS = 252;
+
+    private final TaskContext context;
+    private final Settings settings;
+    private final String table;
+
+    /** The query settings that the server knows, or null if it must be asked for them. */
+    private @Nullable Map<String, String> supported;
+
+    ClickHouseDestination(TaskContext context) {
+        this.context = context;
+        this.settings = context.settings();
+        this.table =
+                (settings.has("database") ? quote(settings.text("database")) + "." : "")
+                        + quote(settings.text("table"));
+    }
+
+    private static String quote(String identifier) {
+        return "`" + identifier.replace("\\", "\\\\").replace("`", "\\`") + "`";
+    }
+
+    @Override
+    public Settings clientSettings() {
+        return DatabaseSink.clientSettings(settings);
+    }
+
+    /** Requires exactly one object, so that no value can merge with or add to other rows. */
+    @Override
+    public byte[] encode(SinkRecord record) throws RecordMappingException {
+        byte[] value = record.value();
+        if (value == null) {
+            throw new RecordMappingException("the record has no value");
+        }
+        try (JsonParser parser = StrictUtf8.parser(JSON, value)) {
+            // The parser also accepts UTF-16, for which it has no byte offsets, and a leading BOM.
+            if (parser.nextToken() == JsonToken.START_OBJECT
+                    && value[0] > 0
+                    && parser.currentTokenLocation().getByteOffset() >= 0
+                    && parser.skipChildren().nextToken() == null) {
+                return value;
+            }
+        } catch (IOException malformed) {
+            throw new RecordMappingException("the value is not valid JSON");
+        }
+        throw new RecordMappingException("the value is not one JSON object in UTF-8");
+    }
+
+    @Override
+    public WebhookResponse send(Webhook client, List<Row> rows) throws Exception {
+        Map<String, String> known = supported;
+        supported = null; // After a failure, another version of the server may answer.
+        if (known == null) {
+            known = querySettings();
+            HttpResponse<byte[]> names = query(client, selectNames(known.keySet()));
+            if (!succeeded(names)) {
+                return failedQuery(client, names);
+            }
+            known.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
+        }
+        byte[] body = Destination.lines(rows);
+        Map<String, String> parameters = new HashMap<>(known);
+        parameters.put("query", "INSERT INTO " + table + " FORMAT JSONEachRow");
+        parameters.put("wait_end_of_query", "1");
+        if (known.containsKey(TOKEN)) {
+            parameters.put(TOKEN, token(rows, body));
+        } else {
+            // A replicated table would drop a batch of new records that equals an earlier one.
+            parameters.put("insert_deduplicate", "0");
+        }
+        HttpResponse<byte[]> response =
+                client.post(DatabaseSink.url(settings, "/", parameters), body);
+        Meaning meaning =
+                succeeded(response) && response.body().length == 0
+                        ? Meaning.TAKEN
+                        : failure(client, response);
+        if (meaning == Meaning.TAKEN || meaning == Meaning.INVALID) {
+            supported = known;
+        }
+        return client.classify(response).as(meaning);
+    }
+
+    /** Overrides the settings with which a user's profile could lose rows without an error. */
+    private Map<String, String> querySettings() {
+        boolean ignoreUnknown = settings.text("unknown.fields").equalsIgnoreCase("ignore");
+        return new HashMap<>(
+                Map.of(
+                        TOKEN,
+                        "",
+                        "async_insert",
+                        "0",
+                        "insert_distributed_sync",
+                        "1",
+                        "input_format_allow_errors_num",
+                        "0",
+                        "input_format_allow_errors_ratio",
+                        "0",
+                        "input_format_skip_unknown_fields",
+                        ignoreUnknown ? "1" : "0",
+                        "date_time_input_format",
+                        "best_effort"));
+    }
+
+    private static String selectNames(Set<String> names) {
+        return names.stream()
+                .collect(
+                        Collectors.joining(
+                                "', '",
+                                "SELECT name FROM system.settings WHERE name IN ('",
+                                "') FORMAT TabSeparated"));
+    }
+
+    /**
+     * Returns a token that is equal only for the same records with the same content. The positions
+     * distinguish equal readings. The timestamps and the body distinguish records that reuse the
+     * offsets of lost ones.
+     */
+    private String token(List<Row> rows, byte[] body) throws NoSuchAlgorithmException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        digest.update(context.qualifiedName().getBytes(UTF_8));
+        ByteBuffer position = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES);
+        String topic = "";
+        for (Row row : rows) {
+            SinkRecord record = row.record();
+            if (!record.topic().equals(topic)) {
+                topic = record.topic();
+                digest.update(("\n" + context.qualifiedTopic(topic) + "\n").getBytes(UTF_8));
+            }
+            position.clear().putInt(record.partition()).putLong(record.offset());
+            digest.update(position.putLong(record.timestampMillis()).array());
+        }
+        return HexFormat.of().formatHex(digest.digest(body));
+    }
+
+    WebhookResponse probe(Webhook client) throws Exception {
+        HttpResponse<byte[]> response = query(client, "DESCRIBE TABLE " + table);
+        return succeeded(response) ? client.classify(response) : failedQuery(client, response);
+    }
+
+    private HttpResponse<byte[]> query(Webhook client, String sql) throws Exception {
+        return client.post(
+                DatabaseSink.url(settings, "/", Map.of("wait_end_of_query", "1")),
+                sql.getBytes(UTF_8));
+    }
+
+    /** Classifies the failure of a query without rows, which no record can have caused. */
+    private static WebhookResponse failedQuery(Webhook client, HttpResponse<byte[]> response) {
+        Meaning meaning = failure(client, response);
+        return client.classify(response).as(meaning == Meaning.INVALID ? Meaning.LATER : meaning);
+    }
+
+    /** An error can follow the status 200, if the server had already sent its headers. */
+    private static boolean succeeded(HttpResponse<byte[]> response) {
+        return response.statusCode() == 200 && errorCode(response) == 0;
+    }
+
+    private static Meaning failure(Webhook client, HttpResponse<byte[]> response) {
+        int code = errorCode(response);
+        if (code == 0) { // The response is from a proxy.
+            if (response.statusCode() == 413) {
+                return Meaning.INVALID;
+            }
+            Meaning byStatus = client.classify(response).meaning();
+            return byStatus == Meaning.MISCONFIGURED ? byStatus : Meaning.LATER;
+        }
+        String message = new String(response.body(), UTF_8);
+        if (INVALID_ROW.contains(code)
+                || (INVALID_MEMBER.contains(code) && message.contains(" the value of key "))
+                // Smaller inserts succeed, and a single row never has this error.
+                || (code == TOO_MANY_PARTS && message.contains("partitions for single INSERT"))) {
+            return Meaning.INVALID;
+        }
+        return MISCONFIGURED.contains(code) ? Meaning.MISCONFIGURED : Meaning.LATER;
+    }
+
+    /** Returns the error code, or 0. Old servers state it only in the body. */
+    private static int errorCode(HttpResponse<byte[]> response) {
+        String header = response.headers().firstValue("x-clickhouse-exception-code").orElse("");
+        Matcher code =
+                CODE.matcher(
+                        header.isEmpty() ? new String(response.body(), UTF_8) : "Code: " + header);
+        return code.find() ? Integer.parseInt(code.group(1)) : 0;
+    }
+}

@@ -1,0 +1,51 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.http.sink;
+
+import io.mortise.connector.http.client.Webhook;
+import io.mortise.connector.http.client.WebhookResponse;
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/** The request format and the error conventions of the server that a sink task writes to. */
+interface Destination {
+    /** The size at which a request to a database is sent. InfluxDB 3 accepts 10 MB by default. */
+    int FULL_REQUEST_BYTES = 8 << 20;
+
+    /** A record and its part of a request body. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Row(SinkRecord record, byte[] bytes) {}
+
+    /** Returns the settings for the {@link Webhook} that sends the requests. */
+    Settings clientSettings();
+
+    /**
+     * Returns the bytes that represent a record in a request.
+     *
+     * @throws RecordMappingException if the server could never store the record unchanged
+     */
+    byte[] encode(SinkRecord record) throws RecordMappingException;
+
+    /** Returns true if a request with this many encoded bytes must not take another record. */
+    default boolean isFull(long bytes) {
+        return bytes >= FULL_REQUEST_BYTES;
+    }
+
+    /** Sends one request. If the response is INVALID, the task sends the rows again in halves. */
+    WebhookResponse send(Webhook client, List<Row> rows) throws Exception;
+
+    /** Returns a body that has each row on its own line. */
+    static byte[] lines(List<Row> rows) {
+        var body =
+                new ByteArrayOutputStream(rows.stream().mapToInt(it -> it.bytes.length + 1).sum());
+        for (Row row : rows) {
+            body.writeBytes(row.bytes);
+            body.write('\n');
+        }
+        return body.toByteArray();
+    }
+}

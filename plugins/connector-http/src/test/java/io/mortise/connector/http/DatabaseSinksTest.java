@@ -1,0 +1,199 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.mortise.connector.http.sink.ClickHouseSink;
+import io.mortise.connector.http.sink.InfluxSink;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.testing.connector.SinkHarness;
+import io.mortise.spi.testing.connector.SinkRun;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The requests of the InfluxDB and ClickHouse sinks, and responses that only a mock can give. */
+class DatabaseSinksTest {
+    private static final String TOKEN = "insert_deduplication_token";
+
+    private record Request(String uri, String authorization, String body) {}
+
+    private final List<Request> writes = new CopyOnWriteArrayList<>();
+    private volatile int status = 200;
+    private volatile String answer = "";
+    private volatile String knownSettings = TOKEN + "\nasync_insert\n";
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            boolean query = body.startsWith("SELECT");
+            if (!query) {
+                String login = exchange.getRequestHeaders().getFirst("Authorization");
+                writes.add(new Request(exchange.getRequestURI().toString(), login, body));
+            }
+            byte[] text = (query ? knownSettings : answer).getBytes(UTF_8);
+            exchange.sendResponseHeaders(query ? 200 : status, text.length == 0 ? -1 : text.length);
+            exchange.getResponseBody().write(text);
+        }
+    }
+
+    private SinkHarness harness(String type) {
+        boolean influx = type.equals("influx");
+        SinkConnector sink = influx ? new InfluxSink() : new ClickHouseSink();
+        Map<String, String> settings =
+                new HashMap<>(
+                        influx
+                                ? Map.of("bucket", "a&b", "org", "my org", "token", "t0ken")
+                                : Map.of("table", "readings"));
+        settings.put("url", "http://127.0.0.1:" + server.getAddress().getPort() + "/");
+        settings.put("errors.tolerance", "all");
+        return new SinkHarness(sink, "series", settings, "plant");
+    }
+
+    private static void append(SinkHarness harness, long offset, String value) {
+        harness.append(
+                new SinkRecord(
+                        "plant", "plant", 0, offset, 1, null, value.getBytes(UTF_8), List.of()));
+    }
+
+    @Test
+    void influxUsesTheSecondApiByDefault() throws Exception {
+        try (var harness = harness("influx");
+                SinkRun run = harness.task()) {
+            append(harness, 0, "21");
+            append(harness, 1, "21.5");
+            run.finish();
+            assertThat(writes)
+                    .containsExactly(
+                            new Request(
+                                    "/api/v2/write?bucket=a%26b&org=my+org",
+                                    "Token t0ken",
+                                    "plant value=21 1000000\nplant value=21.5 1000001\n"));
+        }
+    }
+
+    @Test
+    void influxDividesABatchWhosePointsAreLarge() throws Exception {
+        try (var harness = harness("influx");
+                SinkRun run = harness.task()) {
+            for (int i = 0; i < 12; i++) {
+                append(harness, i, "{\"" + "k".repeat(40_000) + "\": [" + "1,".repeat(24) + "1]}");
+            }
+            run.start();
+            run.put(12);
+            assertThat(writes).map(it -> it.body().lines().count()).containsExactly(9L, 3L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    influx     | 422 | failure writing points to database: partial write | true
+                    influx     | 400 | parsing failed for write_lp endpoint              | true
+                    influx     | 413 | too large                                         | true
+                    influx     | 400 | something new                                     | false
+                    influx     | 500 | partial write: timeout                            | false
+                    influx     | 200 | <html>Sign in</html>                              | false
+                    clickhouse | 500 | Code: 469. Constraint is violated                 | true
+                    clickhouse | 400 | Code: 691. (while reading the value of key e)     | true
+                    clickhouse | 500 | Code: 49. Logical error                           | false
+                    clickhouse | 500 | Code: 241. (while reading the value of key s)     | false
+                    clickhouse | 500 | Code: 252. Too many parts                         | false
+                    clickhouse | 400 | Code: 9999. Something new                         | false
+                    clickhouse | 200 | Code: 159. Timeout exceeded                       | false
+                    clickhouse | 200 | <html>Sign in</html>                              | false
+                    clickhouse | 400 | Bad Request                                       | false
+                    """)
+    void onlyKnownFailuresRejectARecord(String type, int code, String text, boolean rejected)
+            throws Exception {
+        status = code;
+        answer = text;
+        try (var harness = harness(type);
+                SinkRun run = harness.task()) {
+            append(harness, 0, "{\"v\": 1}");
+            run.start();
+            if (rejected) {
+                run.put(1);
+            } else {
+                assertThatThrownBy(() -> run.put(1)).isInstanceOf(RetriableException.class);
+            }
+            assertThat(run.rejected()).hasSize(rejected ? 1 : 0);
+        }
+    }
+
+    @Test
+    void clickHouseRepeatsItsTokenOnlyForTheSameRecords() throws Exception {
+        try (var harness = harness("clickhouse");
+                SinkRun run = harness.task()) {
+            append(harness, 0, "{\"v\": 1}");
+            status = 503;
+            run.start();
+            assertThatThrownBy(() -> run.put(1)).isInstanceOf(RetriableException.class);
+            run.stop();
+            status = 200;
+            run.finish();
+            append(harness, 1, "{\"v\": 1}");
+            run.finish();
+            harness.truncate(1);
+            append(harness, 1, "{\"v\": 2}");
+            try (SinkRun restored = harness.task()) {
+                restored.finish();
+            }
+        }
+        List<String> uris = writes.stream().map(Request::uri).toList();
+        assertThat(uris).hasSize(4).allMatch(it -> it.contains("async_insert=0&" + TOKEN + "="));
+        assertThat(uris.get(1)).isEqualTo(uris.get(0));
+        assertThat(uris.subList(1, 4)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void clickHouseWithoutTokensDoesNotDeduplicateByContent() throws Exception {
+        knownSettings = "";
+        try (var harness = harness("clickhouse");
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, null, "{\"v\": 1}".getBytes(UTF_16LE));
+            harness.append(0, 1, null, null);
+            append(harness, 2, "\ufeff{\"v\": 1}");
+            append(harness, 3, " {\"v\": 1}");
+            run.finish();
+            assertThat(run.rejected()).hasSize(3);
+        }
+        assertThat(writes).hasSize(1);
+        assertThat(writes.getFirst().uri()).contains("insert_deduplicate=0").doesNotContain(TOKEN);
+    }
+}

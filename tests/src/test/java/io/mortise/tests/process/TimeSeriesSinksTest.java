@@ -181,6 +181,24 @@ class TimeSeriesSinksTest {
     }
 
     @Test
+    void aReplayedDeadLetterKeepsTheTimeOfItsReading() throws Exception {
+        influx.send("POST", "/write?db=plant", "late v=true".getBytes(UTF_8));
+        carry("late", List.of("{\"v\": 1}"), toInflux());
+        JsonNode trial =
+                admin.call("POST", "/connectors/try", definition("trial", "late", toInflux()));
+        String line = trial.at("/records/0/content").asText();
+        assertThat(line).startsWith("late v=1 ");
+        assertThat(deadLetters("late")).hasSize(1);
+
+        influx.influxQl("DROP MEASUREMENT late");
+        admin.call("POST", "/connectors/late/replay");
+
+        await(() -> influx.influxQl("SELECT v FROM late").size() == 1, () -> "" + status("late"));
+        assertThat(influx.influxQl("SELECT v FROM late").at("/0/0").asLong() / 1_000_000)
+                .isEqualTo(Long.parseLong(line.substring("late v=1 ".length())) / 1_000_000);
+    }
+
+    @Test
     void clickHouseKeepsTextAndRejectsEachBadValueOnce() throws Exception {
         String table = "`my db`.`a\\`b\\\\ (n) VALUES`";
         clickHouse.execute("CREATE DATABASE `my db`");

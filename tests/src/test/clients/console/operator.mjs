@@ -18,6 +18,7 @@ import {
   open,
   page,
   press,
+  refused,
   row,
   see,
   submit,
@@ -187,6 +188,23 @@ export async function queryFromTheMenu() {
   await capture("kinds");
   await press("connector-file");
   await told("Installed connector-file");
+}
+
+export async function installDriver(empty, jars) {
+  await open("new-connector");
+  await press("Install mariadb-driver");
+  await see("LGPL-2.1-or-later", dialog);
+  await accessible();
+  await fill({ Repository: empty });
+  await refused(async () => {
+    await press("Install", dialog);
+    await see("nothing was installed", dialog);
+  });
+  await fill({ Repository: jars });
+  await submit("Install", "Installed mariadb-driver");
+  await press("Uninstall mariadb-driver");
+  await submit("Uninstall", "Uninstalled mariadb-driver");
+  await button("Install mariadb-driver").waitFor();
 }
 
 export async function nodeAndQuota() {

@@ -16,6 +16,7 @@ import { inUse, type Schema, SchemaFields } from "../ui/SchemaFields";
 import { Table } from "../ui/tables";
 import { Text } from "../ui/Text";
 import { toast } from "../ui/toasts";
+import { Catalog } from "./Catalog";
 import { ConnectorTrial, type Trial } from "./ConnectorTrial";
 import { installIfOffered } from "./Plugins";
 import { QueryEditor } from "./QueryEditor";
@@ -108,6 +109,7 @@ function Kinds() {
         </Await>
       </Card>
       <OfferedKinds />
+      <Catalog />
     </>
   );
 }

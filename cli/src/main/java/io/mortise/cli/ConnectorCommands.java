@@ -25,6 +25,9 @@ import java.util.concurrent.locks.LockSupport;
         subcommands = {
             ConnectorTypes.Types.class,
             ConnectorTypes.Describe.class,
+            CatalogCommands.Catalog.class,
+            CatalogCommands.Install.class,
+            CatalogCommands.Uninstall.class,
             ConnectorCommands.List.class,
             ConnectorTrials.Validate.class,
             ConnectorTrials.Test.class,

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.rabbitmq.client.Connection;
 
+import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
@@ -282,7 +283,13 @@ class OpenApiTest {
                 "/plugins",
                 "/plugins/sink",
                 "/connector-plugins",
-                "/connector-plugins/sink?type=nowhere");
+                "/connector-plugins/sink?type=nowhere",
+                "/connector-catalog",
+                "/connector-catalog/mariadb-driver");
+        api.post(
+                "/connector-catalog/mariadb-driver/install",
+                "{'repository': '" + ConnectorArchive.catalogJars() + "'}");
+        api.post("/connector-catalog/mariadb-driver/uninstall", "");
 
         String body =
                 "{'name': 'c', 'plugin': 'sink', 'topics': ['a'], 'settings': {'tasks.max': 1}}";

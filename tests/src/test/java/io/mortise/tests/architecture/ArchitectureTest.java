@@ -65,6 +65,7 @@ final class ArchitectureTest {
                     "looks for jars that users bring",
                     Set.of(
                                     "io.mortise.drivers.DriverClassLoader",
+                                    "io.mortise.drivers.InstalledJar",
                                     "io.mortise.connector.kafkaconnect.KafkaConnect",
                                     "io.mortise.connector.kafkaconnect.plugin.PluginFolders",
                                     "io.mortise.connector.kafkaconnect.plugin.Archive")

@@ -70,6 +70,7 @@ final class TenantStateTest {
                             "BrokerLeases",
                             "ClusterDefinitions",
                             "GlobalParameters",
+                            "Installer",
                             "RemoteClaims",
                             "RestoreMark"),
                     "stores only for other classes",

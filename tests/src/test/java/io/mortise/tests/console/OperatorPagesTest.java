@@ -10,6 +10,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.GetResponse;
 import com.sun.net.httpserver.HttpServer;
 
+import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
@@ -160,6 +161,11 @@ class OperatorPagesTest {
             api.call("POST", "/messages", Map.of("topic", "numbers", "value", value));
         }
         browser.step("queryFromTheMenu");
+    }
+
+    @Test
+    void installsADriverAfterShowingItsLicence(@TempDir Path empty) throws Exception {
+        browser.step("installDriver", empty.toString(), ConnectorArchive.catalogJars().toString());
     }
 
     @Test

@@ -206,16 +206,9 @@ class ChangeCaptureTest {
 
     private void install() throws Exception {
         broker.command("plugin", "install", HOST);
-        ConnectorArchive.drop("debezium-connector-postgres", broker.data().resolve(HOST));
-        Path driver =
-                Path.of(
-                        target.getClass()
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI());
-        Path drivers = Files.createDirectories(broker.data().resolve("connector-jdbc/drivers"));
-        Files.copy(driver, drivers.resolve(driver.getFileName()));
+        String jars = ConnectorArchive.catalogJars().toString();
+        broker.command("connector", "install", "debezium-postgres", "--from", jars);
+        broker.command("connector", "install", "mysql-driver", "--from", jars);
         Path secrets = Files.createDirectories(directory.resolve("conf/secrets"));
         Files.writeString(secrets.resolve("shop-password"), "secret\n");
     }

@@ -4,6 +4,7 @@ package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.testing.FreePorts;
@@ -58,9 +59,6 @@ class ReadmeTest {
                             .replace(":3306", ":" + mysql.port()));
 
             for (String line : String.join("", Terminal.blocks("README.md", "")).lines().toList()) {
-                if (line.startsWith("./mortise connector create")) {
-                    terminal.installJar(connection.getClass(), "data/connector-jdbc/drivers");
-                }
                 String[] parts = line.split(" +# ", 2);
                 type(
                         terminal,
@@ -87,16 +85,28 @@ class ReadmeTest {
                 .replaceAll("mosquitto_[ps]ub", "$0 -p " + broker.mqttPort())
                 .replaceAll("^./mortise user put .*", "echo typed-password | $0 --password-stdin")
                 .replace("PID", activePid)
-                .replace("/tmp/", folder + "/");
+                .replace("/tmp/", folder + "/")
+                .replace("../edge", "edge");
     }
 
     private void type(Terminal terminal, BrokerProcess broker, String command, String comment)
             throws Exception {
         if (command.endsWith("./mortise start")) {
             terminal.stopAll();
-            terminal.start("exec env " + command);
+            terminal.start(
+                    "exec env MORTISE_MAVEN_REPOSITORY="
+                            + ConnectorArchive.catalogJars()
+                            + " "
+                            + command);
             terminal.run("./mortise status --wait 180");
             assertThat(broker.ready()).isTrue();
+        } else if (command.equals("edge/bin/mortise start")) {
+            terminal.stopAll();
+            terminal.start(
+                    "exec env MORTISE_CONF=$PWD/edge/conf MORTISE_DATA=$PWD/edge/data"
+                            + " MORTISE_LISTENERS__MQTT__PORT=%d %s"
+                                    .formatted(broker.mqttPort(), command));
+            terminal.run("./mortise status --wait 180 --data edge/data");
         } else if (command.startsWith("./mortise cluster local")) {
             terminal.stopAll();
             activePid = terminal.start("exec " + command).await("kill -9 (\\d+)\n").group(1);

@@ -6,6 +6,7 @@ import static io.mortise.tests.process.SqlQueryTest.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.connector.testing.TestTools;
 
@@ -43,18 +44,8 @@ class SqlLookupTest {
             for (String line : SqlQueryTest.blocks(PAGE, "sql").getLast().lines().toList()) {
                 database.execute(line);
             }
-            Path driver =
-                    Path.of(
-                            connection
-                                    .getClass()
-                                    .getProtectionDomain()
-                                    .getCodeSource()
-                                    .getLocation()
-                                    .toURI());
-            Files.copy(
-                    driver,
-                    Files.createDirectories(broker.data().resolve("connector-debezium/drivers"))
-                            .resolve(driver.getFileName()));
+            String jars = ConnectorArchive.catalogJars().toString();
+            broker.command("connector", "install", "mysql-driver", "--from", jars);
             assertThat(runExample(broker, folder, mysql.port()))
                     .containsExactly("{\"celsius\":34.5,\"site\":\"Graz\"}");
 

@@ -53,9 +53,11 @@ enum Scope {
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
                     GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild
-                    POST /remote/preview-loss
+                    POST /remote/preview-loss; GET /connector-catalog/{name}
+                    POST /connector-catalog/{name}/install; POST /connector-catalog/{name}/uninstall
                     """,
-                    "GET /connectors; GET /connector-plugins; GET /plugins");
+                    "GET /connectors; GET /connector-plugins; GET /connector-catalog; GET"
+                            + " /plugins");
 
     /** The routes of RabbitMQ's management API. */
     static final Map<String, Scope> RABBITMQ =

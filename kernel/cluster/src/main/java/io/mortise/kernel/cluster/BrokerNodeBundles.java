@@ -28,6 +28,16 @@ public record BrokerNodeBundles(ActiveNodeLink link) implements BundlePeers {
     }
 
     @Override
+    public void requireSharedJars() {
+        requireSupport();
+    }
+
+    @Override
+    public void stageJars(String name, List<String> jars) {
+        requireSupport();
+    }
+
+    @Override
     public void awaitFollowers() {
         requireSupport();
     }

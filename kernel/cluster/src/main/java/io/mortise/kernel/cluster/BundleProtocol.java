@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
@@ -50,6 +51,9 @@ final class BundleProtocol {
     /** Reports a failed upgrade. Release 0.8.0 takes it for a request of that jar. */
     record FailureReport(String hash, FailedUpgrade failure) {}
 
+    /** Asks a node to stage shared jars, from feature level 20 on. */
+    record JarsRequest(List<String> jars) {}
+
     private BundleProtocol() {}
 
     /** Answers another node. Blocks. */
@@ -58,6 +62,9 @@ final class BundleProtocol {
             JsonNode request = JSON.readTree(encoded);
             if (request.has("failure")) {
                 bundles.upgradeFailed(JSON.treeToValue(request, FailureReport.class).failure());
+                return response(0, ByteBuffer.allocate(0));
+            } else if (request.has("jars")) {
+                bundles.stageJars(JSON.treeToValue(request, JarsRequest.class).jars());
                 return response(0, ByteBuffer.allocate(0));
             }
             return response(0, handle(bundles, JSON.treeToValue(request, BundleRequest.class)));
@@ -87,6 +94,11 @@ final class BundleProtocol {
     /** Has a node fetch and check a bundle. Blocks. */
     static void stage(PeerClient node, PluginEntry entry) throws IOException {
         call(node, new BundleRequest(entry.hash(), 0, entry));
+    }
+
+    /** Has a node fetch shared jars. Blocks. */
+    static void stageJars(PeerClient node, List<String> jars) throws IOException {
+        call(node, new JarsRequest(jars));
     }
 
     /** Tells a node of a failed upgrade. Blocks. */

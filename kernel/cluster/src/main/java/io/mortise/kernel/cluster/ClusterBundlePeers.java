@@ -74,6 +74,15 @@ public final class ClusterBundlePeers implements BundlePeers {
                 node.peers());
     }
 
+    @Override
+    public void requireSharedJars() {
+        FeatureLevelRaiser.require(
+                metadata,
+                FeatureLevel.SHARED_JARS,
+                "installing a driver or connector",
+                node.peers());
+    }
+
     private List<Member> reachable() {
         Roster roster = node.members().roster();
         return node.peers().stream()
@@ -86,6 +95,19 @@ public final class ClusterBundlePeers implements BundlePeers {
     @Override
     public void stage(PluginEntry entry) {
         requireSupport();
+        stageOnMajority("plugin '" + entry.id() + "'", it -> BundleProtocol.stage(it, entry));
+    }
+
+    @Override
+    public void stageJars(String name, List<String> jars) {
+        stageOnMajority("'" + name + "'", it -> BundleProtocol.stageJars(it, jars));
+    }
+
+    private interface StageRequest {
+        void send(PeerClient member) throws IOException;
+    }
+
+    private void stageOnMajority(String title, StageRequest request) {
         List<Integer> voters =
                 node.members().roster().members().stream()
                         .filter(it -> !it.membership().isJoining())
@@ -94,7 +116,7 @@ public final class ClusterBundlePeers implements BundlePeers {
         Set<Integer> lacking = new TreeSet<>(voters);
         lacking.remove(node.nodeId());
         for (Member member : reachable()) {
-            if (stageOn(member, entry)) {
+            if (stageOn(member, title, request)) {
                 lacking.remove(member.nodeId());
             }
         }
@@ -107,16 +129,16 @@ public final class ClusterBundlePeers implements BundlePeers {
         }
     }
 
-    private boolean stageOn(Member member, PluginEntry entry) {
+    private boolean stageOn(Member member, String title, StageRequest request) {
         PeerClient client = node.link().client(member.host(), member.port() + 1, STAGE_TIMEOUT);
         try {
-            BundleProtocol.stage(client, entry);
+            request.send(client);
             return true;
         } catch (RefusedException refused) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "nothing was changed, because node %d refuses plugin '%s': %s"
-                            .formatted(member.nodeId(), entry.id(), refused.refusal().message()));
+                    "nothing was changed, because node %d refuses %s: %s"
+                            .formatted(member.nodeId(), title, refused.refusal().message()));
         } catch (IOException _) {
             return false;
         } finally {

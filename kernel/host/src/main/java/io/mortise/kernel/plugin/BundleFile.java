@@ -30,13 +30,15 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
 /**
- * A plugin's jar file.
+ * A plugin's jar file, or one of the {@link SharedJars}.
  *
  * @param files the file layer through which it is read
  * @param root the layer's directory, needed because the OSGi framework opens bundles directly
  * @param name the file's path in that layer
  */
 public record BundleFile(FileLayer files, Path root, String name) {
+    public static final String HASH_PREFIX = "sha256:";
+
     private static final int CHUNK = 64 << 10;
     private static final String SIGNATURE = ".sig";
 
@@ -47,7 +49,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
     private static final int ZIP_END_DIRECTORY = 16;
 
     /** Streams bytes to a new file and forces it. The file is deleted if that fails. */
-    static void write(FileLayer files, String name, InputStream bytes) throws IOException {
+    public static void write(FileLayer files, String name, InputStream bytes) throws IOException {
         try (StorageFile file = files.open(name, OpenMode.CREATE_NEW)) {
             byte[] chunk = new byte[CHUNK];
             long position = 0;
@@ -80,7 +82,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
     }
 
     /** Returns the contents of the jar. */
-    byte[] bytes() throws IOException {
+    public byte[] bytes() throws IOException {
         return bytes(name);
     }
 
@@ -152,7 +154,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
     }
 
     /** Returns the jar's hash as {@code sha256:} and 64 hexadecimal digits. */
-    String hash() throws IOException {
+    public String hash() throws IOException {
         MessageDigest digest = sha256();
         try (StorageFile file = files.open(name, OpenMode.READ)) {
             ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
@@ -162,7 +164,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
                 digest.update(chunk.flip());
             }
         }
-        return "sha256:" + HexFormat.of().formatHex(digest.digest());
+        return HASH_PREFIX + HexFormat.of().formatHex(digest.digest());
     }
 
     /** Returns true if both jars have the same bytes. */
@@ -222,7 +224,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
     }
 
     /** Opens a stream over the jar's bytes. */
-    InputStream stream() throws IOException {
+    public InputStream stream() throws IOException {
         StorageFile file = files.open(name, OpenMode.READ);
         return new InputStream() {
             private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK).limit(0);

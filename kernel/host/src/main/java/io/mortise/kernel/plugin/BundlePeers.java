@@ -42,6 +42,12 @@ public interface BundlePeers {
      */
     void stage(PluginEntry entry);
 
+    /** Throws a {@link RefusedException} unless all nodes know {@link SharedJars}. */
+    void requireSharedJars();
+
+    /** Like {@link #stage}, for the {@link SharedJars} that are installed under a name. */
+    void stageJars(String name, List<String> jars);
+
     /** Waits for a limited time until the members in sync have followed the last change. */
     void awaitFollowers();
 

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -63,6 +64,7 @@ public final class MemberBundles {
     /** Why each plugin that does not follow its entry cannot. */
     private final Map<String, String> problems = new ConcurrentHashMap<>();
 
+    private volatile @Nullable SharedJars sharedJars;
     private volatile boolean lackedEngine;
     private volatile long followedVersion;
     private boolean hasUnusedFiles;
@@ -114,6 +116,11 @@ public final class MemberBundles {
         return all;
     }
 
+    /** Distributes further jars with the bundles. Call it before the node connects. */
+    public void share(SharedJars jars) {
+        sharedJars = jars;
+    }
+
     // Supplying other members.
 
     /** Lets other members fetch a file while an action runs, which receives the file's hash. */
@@ -144,6 +151,8 @@ public final class MemberBundles {
     private BundleFile find(String hash) throws IOException {
         BundleFile file = offered.get(hash);
         file = file == null ? store.fileWith(hash) : file;
+        SharedJars jars = sharedJars;
+        file = file == null && jars != null ? jars.find(hash) : file;
         if (file == null) {
             throw new RefusedException(Reason.UNKNOWN_RESOURCE, "it does not have the jar");
         }
@@ -226,12 +235,25 @@ public final class MemberBundles {
         }
     }
 
+    /** See {@link SharedJars#stage}. */
+    public void stageJars(List<String> hashes) throws IOException {
+        SharedJars jars = sharedJars;
+        if (jars == null) {
+            throw new RefusedException(Reason.UNSUPPORTED, "it lacks the feature 'connectors'");
+        }
+        jars.stage(hashes);
+    }
+
     /**
      * Installs, upgrades and removes what the active node has. Call it only on a node that handles
      * no commands.
      */
     public synchronized void follow() {
         long version = store.catalog().version();
+        SharedJars jars = sharedJars;
+        if (jars != null) {
+            jars.follow(); // first, because a plugin may need a driver to start
+        }
         Set<String> ids = new TreeSet<>(followed.keySet());
         ids.addAll(problems.keySet());
         store.catalog().entries().forEach(it -> ids.add(it.id()));

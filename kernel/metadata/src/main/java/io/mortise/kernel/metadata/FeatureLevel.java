@@ -86,7 +86,10 @@ public enum FeatureLevel {
     TOPIC_MOVES(18, 6),
 
     /** The state of a queue has the notes that consumers have added to its messages. */
-    MESSAGE_NOTES(19, 6);
+    MESSAGE_NOTES(19, 6),
+
+    /** The metadata has the installed drivers and connectors, whose jars the nodes exchange. */
+    SHARED_JARS(20, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -77,7 +77,9 @@ final class JdbcSettings {
                     "driverFolder",
                     "must name a folder with the jar of the JDBC driver for "
                             + kind.database()
-                            + ", whose licence does not allow bundling it");
+                            + ", whose licence does not allow bundling it. After '"
+                            + kind.installCommand()
+                            + "', that is connector-jdbc/drivers in the data directory");
         }
         var drivers = new Drivers(Path.of(requireNonNullElse(folder, "")));
         Drivers.Lease lease = drivers.lease(kind, PREFIX + "url", "plugin");

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +50,11 @@ public final class KafkaConnect implements ConnectorProvider {
      * @param directory the directory below which their jars are copied or unpacked
      */
     Registration open(List<Path> paths, Path directory) throws IOException {
+        List<Path> all = new ArrayList<>(paths);
+        all.add(directory.resolve(".catalog")); // filled by 'mortise connector install'
         PluginFolders opened =
                 new PluginFolders(
-                        paths, directory.resolve(".unpacked"), KafkaConnect.class.getClassLoader());
+                        all, directory.resolve(".unpacked"), KafkaConnect.class.getClassLoader());
         folders = opened;
         return () -> {
             try {

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +43,26 @@ final class PluginFoldersTest {
             assertThat(described(dropped, "3.9.0")).contains("3.9.0");
             assertThatThrownBy(() -> described(dropped, "4"))
                     .hasMessageContainingAll("no version 4", "2.1.0");
+        }
+    }
+
+    @Test
+    void installedJarIsLoadedOnlyWhileItIsUnchanged(@TempDir Path store) throws Exception {
+        Path jar = store.resolve("scripted.jar");
+        DroppedConnectors.scripted(jar, "1.0");
+        byte[] bytes = Files.readAllBytes(jar);
+        Files.writeString(
+                folder.resolve("scripted.installed"),
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes))
+                        + "  "
+                        + folder.relativize(jar));
+        DroppedConnectors.scripted(jar, "6.6.6.6.6");
+        try (var folders =
+                new PluginFolders(
+                        List.of(folder), store.resolve("copies"), getClass().getClassLoader())) {
+            assertThat(folders.connectors()).isEmpty();
+            Files.write(jar, bytes);
+            assertThat(folders.connectors().getLast().version()).isEqualTo("1.0");
         }
     }
 

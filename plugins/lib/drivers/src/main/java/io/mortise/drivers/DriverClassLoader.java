@@ -4,6 +4,8 @@
 package io.mortise.drivers;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
 
 /** A class loader for jars that users supply and that may contain database drivers. Thread-safe. */
 public class DriverClassLoader extends URLClassLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(DriverClassLoader.class);
+
     static {
         registerAsParallelCapable();
     }
@@ -27,20 +31,47 @@ public class DriverClassLoader extends URLClassLoader {
         super(name, jars.toArray(URL[]::new), parent);
     }
 
-    /** Returns the jars in a folder, sorted by name. A folder that does not exist has none. */
+    /**
+     * Returns the jars in a folder, sorted by name, and then the verified jars of its {@linkplain
+     * InstalledJar lists}. A folder that does not exist has none.
+     */
     public static List<URL> jarsIn(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
         List<URL> jars = new ArrayList<>();
+        List<URL> installed = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.sorted().toList()) {
                 if (file.toString().toLowerCase(Locale.ROOT).endsWith(".jar")) {
                     jars.add(file.toUri().toURL());
+                } else if (InstalledJar.isList(file)) {
+                    installed.addAll(verifiedJars(file));
                 }
             }
         }
+        jars.addAll(installed);
         return jars;
+    }
+
+    /** Appends the jars that this loader does not have yet. */
+    final void addJars(List<URL> jars) {
+        jars.forEach(this::addURL);
+    }
+
+    /** Returns no jars if one is damaged, so that the drivers of other lists remain usable. */
+    private static List<URL> verifiedJars(Path list) {
+        try {
+            List<URL> jars = new ArrayList<>();
+            for (InstalledJar jar : InstalledJar.readList(list)) {
+                jar.verify();
+                jars.add(jar.file().toUri().toURL());
+            }
+            return jars;
+        } catch (IOException damaged) {
+            LOG.warn("Ignoring {}: {}", list, damaged.getMessage());
+            return List.of();
+        }
     }
 
     /**

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.drivers;
 
+import java.util.Locale;
+
 /** The supported JDBC drivers. */
 public enum DriverKind {
     POSTGRESQL("PostgreSQL", "org.postgresql.Driver", "org.postgresql:postgresql"),
@@ -26,6 +28,11 @@ public enum DriverKind {
     /** Returns the name of the class that implements {@link java.sql.Driver}. */
     public String className() {
         return className;
+    }
+
+    /** Returns the command that installs a driver that is not bundled. */
+    public String installCommand() {
+        return "mortise connector install " + name().toLowerCase(Locale.ROOT) + "-driver";
     }
 
     /** Returns the driver's Maven coordinates, without a version. */

@@ -132,6 +132,8 @@ public final class Drivers {
                     new DriverClassLoader(
                             "mortise-jdbc-drivers", jars(), ClassLoader.getPlatformClassLoader());
             loader = from;
+        } else if (from.findResource(kind.className().replace('.', '/') + ".class") == null) {
+            from.addJars(jars()); // It may have been installed while another driver was in use.
         }
         leases++;
         try {
@@ -143,8 +145,9 @@ public final class Drivers {
                     urlSetting
                             + " requires the JDBC driver for "
                             + kind.database()
-                            + ", whose licence does not allow bundling it: put its jar (Maven:"
-                            + " "
+                            + ", whose licence does not allow bundling it: run '"
+                            + kind.installCommand()
+                            + "', or put its jar (Maven: "
                             + kind.coordinates()
                             + ") into the folder "
                             + folder.toAbsolutePath().normalize()

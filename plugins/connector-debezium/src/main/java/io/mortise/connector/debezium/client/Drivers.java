@@ -4,6 +4,7 @@ package io.mortise.connector.debezium.client;
 
 import io.mortise.drivers.DriverClassLoader;
 import io.mortise.drivers.DriverCleanup;
+import io.mortise.drivers.DriverKind;
 
 import org.apache.kafka.connect.source.SourceConnector;
 
@@ -35,24 +36,28 @@ public final class Drivers implements AutoCloseable {
     public ClassLoader loader(Database database) {
         return switch (database) {
             case POSTGRESQL, MONGODB -> Drivers.class.getClassLoader();
-            case MYSQL -> withDriver(database, "com.mysql.cj.jdbc.Driver", "mysql-connector-j");
-            case MARIADB -> withDriver(database, "org.mariadb.jdbc.Driver", "mariadb-java-client");
+            case MYSQL -> withDriver(database, DriverKind.MYSQL, "mysql-connector-j");
+            case MARIADB -> withDriver(database, DriverKind.MARIADB, "mariadb-java-client");
         };
     }
 
-    private synchronized ClassLoader withDriver(Database database, String driver, String jar) {
+    private synchronized ClassLoader withDriver(Database database, DriverKind driver, String jar) {
         DriverLoader known = loaders.get(database);
         if (known != null) {
             return known;
         }
         var loader = new DriverLoader(jars(), Drivers.class.getClassLoader());
         try {
-            Class.forName(driver, true, loader); // Debezium needs the driver registered
+            Class.forName(driver.className(), true, loader); // Debezium needs the driver registered
         } catch (ClassNotFoundException e) {
             close(loader);
             throw new IllegalStateException(
-                    "%s's driver is missing, because its licence does not allow shipping it with Mortise: put %s-VERSION.jar from Maven Central into %s and start the connector again"
-                            .formatted(database.title(), jar, folder.toAbsolutePath().normalize()),
+                    "%s's driver is missing, because its licence does not allow shipping it with Mortise: run '%s', or put %s-VERSION.jar from Maven Central into %s, and start the connector again"
+                            .formatted(
+                                    database.title(),
+                                    driver.installCommand(),
+                                    jar,
+                                    folder.toAbsolutePath().normalize()),
                     e);
         }
         loaders.put(database, loader);

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.plugin;
 
+import io.mortise.drivers.InstalledJar;
+
 import org.apache.kafka.connect.connector.Connector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.nio.file.FileVisitOption;
@@ -28,8 +31,8 @@ import java.util.stream.Stream;
 
 /**
  * The folders that contain Kafka Connect plugins, each of which is a folder of jars, an archive of
- * jars or a single jar. The folders are scanned whenever the connectors are listed, so changes need
- * no restart. Thread-safe.
+ * jars, a single jar or a list of {@linkplain InstalledJar installed jars}. The folders are scanned
+ * whenever the connectors are listed, so changes need no restart. Thread-safe.
  */
 public final class PluginFolders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
@@ -206,6 +209,9 @@ public final class PluginFolders implements AutoCloseable {
         if (Archive.isArchive(file)) {
             Archive.unpack(file, into);
             return;
+        } else if (InstalledJar.isList(file)) {
+            copyInstalled(InstalledJar.readList(file), Files.createDirectories(into));
+            return;
         }
         List<Path> jars = jars(file);
         if (jars.isEmpty()) {
@@ -215,6 +221,16 @@ public final class PluginFolders implements AutoCloseable {
             Path copy = into.resolve(file.getFileName()).resolve(file.relativize(jar));
             Files.createDirectories(copy.getParent());
             Files.copy(jar, copy);
+        }
+    }
+
+    /** Verifies the copies, and numbers them so that they keep their order. */
+    private static void copyInstalled(List<InstalledJar> jars, Path into) throws IOException {
+        for (int i = 0; i < jars.size(); i++) {
+            Path copy = into.resolve(String.format(Locale.ROOT, "%04d.jar", i));
+            try (OutputStream bytes = Files.newOutputStream(copy)) {
+                jars.get(i).copyTo(bytes);
+            }
         }
     }
 
@@ -241,6 +257,12 @@ public final class PluginFolders implements AutoCloseable {
 
     private static String mark(Path place) throws IOException {
         List<String> marks = new ArrayList<>();
+        if (InstalledJar.isList(place)) {
+            for (InstalledJar jar : InstalledJar.readList(place)) {
+                // A jar that has been fetched again gives a failed plugin another attempt.
+                marks.add(Files.exists(jar.file()) ? mark(jar.file()) : "");
+            }
+        }
         try (Stream<Path> files = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : files.sorted().toList()) {
                 if (Files.isRegularFile(file)) {

@@ -10,6 +10,15 @@ import java.nio.file.Path;
 public final class ConnectorArchive {
     private ConnectorArchive() {}
 
+    /** Returns a folder with all jars of the catalogue, for {@code connector install --from}. */
+    public static Path catalogJars() {
+        Path jars = TestTools.servers().resolve("catalog");
+        if (!Files.isDirectory(jars)) {
+            throw TestTools.missing("The folder with the catalogue's jars");
+        }
+        return jars;
+    }
+
     /**
      * Links a connector archive into a folder.
      *

@@ -80,6 +80,10 @@ public interface QueueConsumer {
      * even if that is 0, and by lowering the value before it settles a message. A consumer of
      * {@link Queue#consumeReadable} or {@link Queue#consumeSelected} can start without credit:
      * attach it with a prefetch of 1, and set 0 in the same task.
+     *
+     * <p>If a message is released, failed or given back while the value is 0, the messages that are
+     * still on their way to the listener return to the queue too, uncounted, so that they cannot
+     * overtake it. This does not apply to a consumer that uses {@link #take}.
      */
     void prefetch(int messages);
 

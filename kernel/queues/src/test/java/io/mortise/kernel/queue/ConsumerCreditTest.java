@@ -100,6 +100,47 @@ class ConsumerCreditTest {
         assertThat(pending).isCompleted();
     }
 
+    /** Returns a consumer that has received "1", and to which "2" is in transit. */
+    private TestConsumer withMessageInTransit(int prefetch) {
+        Executor slow = task -> world.scheduler.schedule(task, 50_000_000);
+        var consumer = new TestConsumer(queue, new ConsumerSpec(slow, prefetch, 0, true));
+        for (String payload : List.of("1", "2")) {
+            world.run(200);
+            world.published("t/a", payload);
+            if (prefetch == 0) {
+                consumer.consumer.take();
+            }
+        }
+        world.run(10);
+        assertThat(consumer.payloads()).containsExactly("1");
+        return consumer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"release", "fail", "giveBack"})
+    void aMessageThatIsReturnedWithoutCreditPrecedesOneInTransit(String how) {
+        TestConsumer consumer = withMessageInTransit(5);
+        consumer.consumer.prefetch(0);
+        switch (how) {
+            case "release" -> consumer.consumer.release(consumer.tag("1"));
+            case "fail" -> consumer.consumer.fail(consumer.tag("1"));
+            default -> consumer.consumer.giveBack(consumer.tag("1"));
+        }
+        consumer.consumer.prefetch(5);
+        world.run(200);
+        assertThat(consumer.payloads()).containsExactly("1", "1", "2");
+        assertThat(consumer.got.getLast().redelivered()).isFalse();
+    }
+
+    @Test
+    void aReturnDoesNotRecallTheAnswerToATake() {
+        TestConsumer consumer = withMessageInTransit(0);
+        consumer.consumer.prefetch(0);
+        consumer.consumer.release(consumer.tag("1"));
+        world.run(200);
+        assertThat(consumer.payloads()).containsExactly("1", "2");
+    }
+
     @Test
     void givingBackIsNotCounted() {
         world.await(queue.change(queue.spec().options().withDeliveryLimit(1), world.loop));

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executor;
 
 /** Groups of messages that stay with one consumer. A payload's first character is its group. */
 class MessageGroupsTest {
@@ -122,6 +123,37 @@ class MessageGroupsTest {
         leaving.consumer.fail(leaving.tag("a2"));
         world.run(10);
         assertThat(staying.payloads()).containsExactly("a2", "a3");
+    }
+
+    /**
+     * The commands are those of a JMS rollback: end the credit, return everything, grant credit.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageInTransitDoesNotOvertakeThoseThatAStoppedConsumerReturns(boolean selects) {
+        Executor slow = task -> world.scheduler.schedule(task, 50_000_000);
+        var holder =
+                new TestConsumer(
+                        queue,
+                        new ConsumerSpec(slow, 5, 0, true),
+                        _ -> true,
+                        selects ? "n > 0" : null);
+        publish("a1", "a2");
+        world.run(200);
+        TestConsumer other = consume(10, null);
+        publish("a3");
+        assertThat(holder.payloads()).containsExactly("a1", "a2");
+
+        holder.consumer.prefetch(0);
+        holder.consumer.fail(holder.tag("a1"));
+        holder.consumer.giveBack(holder.tag("a2"));
+        holder.consumer.prefetch(5);
+        holder.got.clear();
+        world.run(200);
+
+        assertThat(holder.payloads()).containsExactly("a1", "a2", "a3");
+        assertThat(holder.got).extracting(TestConsumer.Got::returns).containsExactly(1, 0, 0);
+        assertThat(other.got).isEmpty();
     }
 
     @Test

@@ -251,6 +251,10 @@ public final class AttachedConsumer extends Attachment
                 paused = true;
                 takeBack(number);
             }
+            case RECALL -> {
+                refusals++;
+                takeBack(number);
+            }
             case RESUME -> {
                 paused = false;
                 resumed = true;

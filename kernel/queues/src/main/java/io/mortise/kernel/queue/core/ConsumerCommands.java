@@ -52,6 +52,8 @@ final class ConsumerCommands {
         TAKEN,
         /** The listener refused the messages after the given tag, which are requeued. */
         REFUSED,
+        /** Like {@link #REFUSED}, but delivery continues without {@link #RESUME}. */
+        RECALL,
         /** Resumes delivery after a refusal. The argument is unused. */
         RESUME,
         /**

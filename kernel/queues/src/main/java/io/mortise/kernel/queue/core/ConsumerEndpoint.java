@@ -65,6 +65,13 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     private @Nullable ByteBuf fields;
     private int refusals;
     private boolean blocked;
+
+    /** True from {@code prefetch(0)} until the prefetch is raised or a recall is issued. */
+    private boolean justStopped;
+
+    /** True once the consumer has called {@link #take}. */
+    private boolean usesTake;
+
     private volatile boolean active = true;
     private boolean cancelled;
     private volatile boolean closed;
@@ -171,16 +178,16 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
 
     /**
      * Delivers a batch to the listener. A batch that was sent before the queue knew of the latest
-     * refusal is skipped, because the queue requeues it.
+     * refusal or recall is skipped, because the queue requeues it.
      */
     void show(DeliveryBatch deliveryBatch) {
-        if (closed || cancelled || deliveryBatch.refusals != refusals) {
+        if (!mayShow(deliveryBatch)) {
             return;
         }
         RecordView shown = view == null ? new RecordView() : view;
         view = shown;
         int count = deliveryBatch.messages.size();
-        for (int i = 0; i < count && !cancelled && !closed; i++) {
+        for (int i = 0; i < count && mayShow(deliveryBatch); i++) {
             tag = deliveryBatch.firstTag + i;
             returns = deliveryBatch.returns(i);
             givenBack = deliveryBatch.wasGivenBack(i);
@@ -203,6 +210,10 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
             listener.flush();
             want(ConsumerCommands.Kind.TAKEN, lastTaken);
         }
+    }
+
+    private boolean mayShow(DeliveryBatch deliveryBatch) {
+        return !closed && !cancelled && deliveryBatch.refusals == refusals;
     }
 
     private void refuse() {
@@ -320,6 +331,22 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
         }
     }
 
+    /**
+     * Returns a message to the queue. If the prefetch is 0, the messages in transit are recalled
+     * first: the queue dispatched them under an earlier prefetch, and if they arrived after the
+     * prefetch is raised again, they would overtake the returned message. One recall is enough,
+     * because the queue dispatches nothing more at a prefetch of 0. The answer to a {@link #take}
+     * is never recalled, since the queue would not repeat it.
+     */
+    private void requeue(ConsumerCommands.Kind kind, long returned) {
+        if (justStopped && !usesTake && !cancelled && spec.settles()) {
+            justStopped = false;
+            refusals++;
+            settle(ConsumerCommands.Kind.RECALL, lastTaken);
+        }
+        settle(kind, returned);
+    }
+
     @Override
     public void acknowledge(long settled) {
         settle(ConsumerCommands.Kind.ACKNOWLEDGE, settled);
@@ -332,12 +359,12 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
 
     @Override
     public void release(long settled) {
-        settle(ConsumerCommands.Kind.RELEASE, settled);
+        requeue(ConsumerCommands.Kind.RELEASE, settled);
     }
 
     @Override
     public void fail(long settled) {
-        settle(ConsumerCommands.Kind.FAIL, settled);
+        requeue(ConsumerCommands.Kind.FAIL, settled);
     }
 
     @Override
@@ -371,7 +398,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
 
     @Override
     public void giveBack(long settled) {
-        settle(ConsumerCommands.Kind.GIVE_BACK, settled);
+        requeue(ConsumerCommands.Kind.GIVE_BACK, settled);
     }
 
     @Override
@@ -439,11 +466,13 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
             throw new IllegalArgumentException(
                     "the prefetch limit must not be negative, but is " + messages);
         }
+        justStopped = messages == 0;
         settle(ConsumerCommands.Kind.PREFETCH, messages);
     }
 
     @Override
     public void take() {
+        usesTake = true;
         settle(ConsumerCommands.Kind.TAKE, 0);
     }
 

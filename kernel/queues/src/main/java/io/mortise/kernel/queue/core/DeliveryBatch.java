@@ -22,7 +22,10 @@ import java.util.Map;
  * it is sent.
  */
 final class DeliveryBatch {
-    /** The consumer's refusal count as known to the queue. A later refusal voids this batch. */
+    /**
+     * The consumer's count of refusals and recalls as known to the queue. A later one voids this
+     * batch.
+     */
     final int refusals;
 
     /** Tag of the first message; the others follow without a gap. */

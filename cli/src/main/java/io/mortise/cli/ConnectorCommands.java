@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** The {@code connector} commands, which manage connectors. */
 @Command(
@@ -40,7 +41,8 @@ import java.util.concurrent.locks.LockSupport;
             ConnectorCommands.Replay.class,
             ConnectorCommands.Pause.class,
             ConnectorCommands.Resume.class,
-            ConnectorCommands.Delete.class
+            ConnectorCommands.Delete.class,
+            ConnectorPoolCommand.class
         })
 final class ConnectorCommands {
     /** The maximum number of status polls while waiting for a connector's first start attempt. */
@@ -225,20 +227,27 @@ final class ConnectorCommands {
                         text(lag, "lag"));
             }
             table.print(out());
-            if (status.path("tasks").size() > 1) {
+            if (status.path("tasks").size() > 1 || isInPool(status.path("tasks"))) {
                 printTasks(status.path("tasks"));
             }
         }
 
+        private static boolean isInPool(JsonNode tasks) {
+            return tasks.path(0).hasNonNull("node");
+        }
+
         private void printTasks(JsonNode tasks) {
-            var table = new Table("TASK", "STATE", "WRITTEN", "REJECTED", "ERROR");
+            boolean inPool = isInPool(tasks);
+            var table =
+                    inPool
+                            ? new Table("TASK", "NODE", "STATE", "WRITTEN", "REJECTED", "ERROR")
+                            : new Table("TASK", "STATE", "WRITTEN", "REJECTED", "ERROR");
             for (JsonNode task : tasks) {
                 table.row(
-                        text(task, "task"),
-                        text(task, "state"),
-                        text(task, "written"),
-                        text(task, "rejected"),
-                        text(task, "lastError"));
+                        Stream.of("task", "node", "state", "written", "rejected", "lastError")
+                                .filter(it -> inPool || !it.equals("node"))
+                                .map(it -> text(task, it))
+                                .toArray(String[]::new));
             }
             table.print(out());
         }

@@ -52,4 +52,22 @@ public interface Connector {
      * crash at any time.
      */
     Guarantee guarantee(Settings settings);
+
+    /**
+     * Returns where the tasks can run.
+     *
+     * @since 1.1
+     */
+    default TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ONE_NODE;
+    }
+
+    /**
+     * Checks that this node has the drivers that a task needs, before a cluster gives it one. Must
+     * not contact the external system.
+     *
+     * @throws Exception if one is missing. The message says how to install it
+     * @since 1.1
+     */
+    default void requireLibraries(Settings settings) throws Exception {}
 }

@@ -6,11 +6,24 @@ import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.mirror.Mirrors;
 import io.mortise.kernel.session.BorrowedSessions;
+import io.mortise.kernel.topic.BrokerTopics;
 
-/** The components of a broker node. */
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The components of a broker node.
+ *
+ * @param secretDirectories the folders with the files that settings may refer to
+ * @param serving true from the start of the node's plugins until it begins to stop
+ */
 public record BrokerNode(
         NodeCore core,
+        BrokerTopics topics,
         DeliveryServices delivery,
         Mirrors mirrors,
         BorrowedSessions sessions,
-        PeerLink peers) {}
+        PeerLink peers,
+        List<Path> secretDirectories,
+        BooleanSupplier serving) {}

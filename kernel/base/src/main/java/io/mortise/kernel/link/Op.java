@@ -85,7 +85,10 @@ public enum Op {
     READ_PACK(57, 11),
 
     // Rates of topics and clients.
-    TRAFFIC(58, 14);
+    TRAFFIC(58, 14),
+
+    // Tasks of connectors, in both directions.
+    TASK(59, 21);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

@@ -170,6 +170,14 @@ public final class BatchFormat {
         return buffer.getInt(index + CRC);
     }
 
+    /** Makes the finished batch at {@code index} part of a producer's transaction. */
+    public static void makeTransactional(ByteBuf buffer, int index, long producerId, short epoch) {
+        buffer.setShort(index + ATTRIBUTES, attributes(buffer, index) | TRANSACTIONAL);
+        buffer.setLong(index + PRODUCER_ID, producerId);
+        buffer.setShort(index + PRODUCER_EPOCH, epoch);
+        buffer.setInt(index + CRC, computeCrc(buffer, index, sizeBytes(buffer, index)));
+    }
+
     /** Computes the CRC-32C of all bytes after the checksum field. */
     public static int computeCrc(ByteBuf buffer, int index, int sizeBytes) {
         return crc32c(buffer, index + ATTRIBUTES, sizeBytes - ATTRIBUTES);

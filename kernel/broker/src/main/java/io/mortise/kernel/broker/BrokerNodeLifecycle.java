@@ -16,6 +16,7 @@ import io.mortise.kernel.cluster.BrokerNodeBundles;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.config.ConnectorsConfig;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.link.NodeStream;
@@ -79,6 +80,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private static final long FOLLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_CACHE_BYTES = 128 << 20;
     private static final Set<PluginKind> PROTOCOLS = Set.of(PluginKind.PROTOCOL);
+    private static final Set<PluginKind> CONNECTORS = Set.of(PluginKind.CONNECTOR);
 
     private final Closings closings = new Closings();
     private final NodeCore core;
@@ -106,8 +108,8 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private volatile boolean stopping;
     private long relayTerm = -1;
 
-    /** Guarded by this. */
-    private boolean serving;
+    /** Changed under this object's lock. */
+    private volatile boolean serving;
 
     /** Opens the node. Does not wait for the cluster. */
     BrokerNodeLifecycle(BrokerOptions options, ClusterConfig cluster)
@@ -221,7 +223,16 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             NodeParts.registerAuthenticators(core, security);
             plugins.register(protocols);
             plugins.register(admins);
-            var components = new BrokerNode(core, services, mirrors, sessions, link.peers());
+            var components =
+                    new BrokerNode(
+                            core,
+                            topics,
+                            services,
+                            mirrors,
+                            sessions,
+                            link.peers(),
+                            options.secretDirectories(),
+                            () -> serving && !stopping);
             core.services().all().forEach(it -> it.openBrokerNode(components));
             closings.push(link::leave);
             link.start(this);
@@ -268,12 +279,20 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     @Override
     public BrokerLeases.Report report() {
         mirrors.evict();
+        // An earlier release would send clients to any node that is ready.
+        boolean understood =
+                servesClients()
+                        || link.metadata().featureLevel().includes(FeatureLevel.CONNECTOR_NODES);
         return new BrokerLeases.Report(
-                ready && !stopping,
+                ready && !stopping && understood,
                 listeners.connections(),
                 relay.connections(),
                 sessions.count(),
-                listeners.endpoints());
+                servesClients() ? listeners.endpoints() : List.of());
+    }
+
+    private boolean servesClients() {
+        return core.config().connectors().role() != ConnectorsConfig.Role.DEDICATED;
     }
 
     /** Runs the cluster's plugins, and relays the listeners of the other protocols. Blocks. */
@@ -321,17 +340,29 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         if (ofCluster == null) {
             return;
         }
+        if (servesClients()) {
+            serveClients(ofCluster);
+        }
+        if (core.config().connectors().role() != ConnectorsConfig.Role.NONE) {
+            plugins.followDesiredStates(CONNECTORS);
+        }
+        if (!serving) {
+            serving = true;
+            readiness.started();
+            LOG.info(
+                    "Broker node {} {}",
+                    broker.self().id(),
+                    servesClients() ? "serves clients" : "runs connectors");
+        }
+    }
+
+    private void serveClients(List<ListenerSpec> ofCluster) {
         if (!serving) {
             startProtocols();
         }
         plugins.followDesiredStates(PROTOCOLS);
         relay.greetWith(MemberRelay.storedGreetings(link.metadata().image()));
         relay.listen(ofCluster, protocols.served());
-        if (!serving) {
-            serving = true;
-            readiness.started();
-            LOG.info("Broker node {} serves clients", broker.self().id());
-        }
     }
 
     private void startProtocols() {
@@ -384,6 +415,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private synchronized void stopServing() {
         stopping = true;
         readiness.stopping();
+        plugins.stopKinds(CONNECTORS);
         relay.handOverPorts().close();
         listeners.stopListening(protocolIds()::contains);
         GradualStop.run(protocolClients(), () -> sessions.count() == 0);

@@ -295,6 +295,10 @@ final class BrokerNodeService implements AutoCloseable {
             next.refuse(
                     Op.STORE_STATE,
                     new Refusal(Reason.UNSUPPORTED, Features.installed().absence(Features.INGEST)));
+            next.refuse(
+                    Op.TASK,
+                    new Refusal(
+                            Reason.UNSUPPORTED, Features.installed().absence(Features.CONNECTORS)));
             node.services().all().forEach(it -> it.serve(lease.id(), next, mirrors::flush));
         }
 

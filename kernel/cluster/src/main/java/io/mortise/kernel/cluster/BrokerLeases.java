@@ -185,7 +185,7 @@ public final class BrokerLeases {
     /** Returns the nodes that accept clients. */
     public List<Node> serving() {
         return reports.entrySet().stream()
-                .filter(it -> it.getValue().ready)
+                .filter(it -> it.getValue().ready && !it.getValue().endpoints.isEmpty())
                 .map(it -> new Node(it.getKey(), it.getValue().endpoints))
                 .toList();
     }

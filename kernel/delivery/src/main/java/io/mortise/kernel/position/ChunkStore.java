@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  * therefore has the chunks that its positions refer to, and one lock covers both the owner's epoch
  * and a change of a bucket. Thread-safe; stages complete as those of {@link Positions} do.
  */
-public final class ChunkStore implements AutoCloseable {
+public final class ChunkStore implements Chunks {
     /** Part of the stored format. A prime spreads large chunks evenly even if they are periodic. */
     private static final int BUCKETS = 251;
 
@@ -53,11 +53,7 @@ public final class ChunkStore implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Returns the store's own instance of a chunk, or null if there is none.
-     *
-     * @throws RefusedException if the writer is fenced, or the shard is being loaded
-     */
+    @Override
     public @Nullable String read(long number) {
         return log.with(
                 bucket(number),
@@ -67,7 +63,7 @@ public final class ChunkStore implements AutoCloseable {
                 });
     }
 
-    /** Adds or replaces a chunk. */
+    @Override
     public CompletionStage<Void> write(long number, String chunk) {
         Map<String, String> texts = Map.of(Long.toString(number), chunk);
         return positions.change(
@@ -80,12 +76,12 @@ public final class ChunkStore implements AutoCloseable {
                 });
     }
 
-    /** Deletes the chunks from {@code from} up to, but excluding, {@code to}. */
+    @Override
     public CompletionStage<Void> delete(long from, long to) {
         return deleteAll(LongStream.range(from, to).boxed().toList());
     }
 
-    /** Deletes all chunks except those from {@code from} up to, but excluding, {@code to}. */
+    @Override
     public CompletionStage<Void> retain(long from, long to) {
         return deleteAll(
                 buckets.stream()
@@ -137,9 +133,6 @@ public final class ChunkStore implements AutoCloseable {
         Positions.check(log.with(owner, state -> state), name, epoch);
     }
 
-    /**
-     * Refuses the changes that still wait for room in the log, so that their numbers can be reused.
-     */
     @Override
     public void close() {
         closed = true;

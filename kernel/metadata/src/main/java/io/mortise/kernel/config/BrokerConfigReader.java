@@ -65,7 +65,8 @@ public final class BrokerConfigReader {
         HeldMessagesConfig held = HeldMessagesConfig.read(root.section("heldMessages"));
         LogsConfig logs = LogsConfig.read(root.section("logs"));
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
-        ConnectorsConfig connectors = ConnectorsConfig.read(root.section("connectors"));
+        ConnectorsConfig connectors =
+                ConnectorsConfig.read(root.section("connectors"), connectorsRole(root));
         MonitoringConfig monitoring = MonitoringConfig.read(root.section("monitoring"));
         ClientsConfig clients = ClientsConfig.read(root.section("clients"));
         Section security = root.section("security");
@@ -126,7 +127,7 @@ public final class BrokerConfigReader {
 
     private static Roles roles(Section root) throws ConfigException {
         Set<String> roles = new TreeSet<>(root.list("roles", ROLES));
-        if (roles.equals(Set.of("broker"))) {
+        if (!roles.isEmpty() && Set.of("broker", "connectors").containsAll(roles)) {
             if (root.integer("nodeId", 0, 0, Integer.MAX_VALUE) != 0) {
                 throw root.fault(
                         "nodeId",
@@ -150,9 +151,19 @@ public final class BrokerConfigReader {
                             + roles
                             + " is not allowed; allowed: "
                             + ROLES
-                            + ", [broker] or [journal]");
+                            + ", [broker], [connectors], [broker, connectors] or [journal]");
         }
         return Roles.ALL;
+    }
+
+    private static ConnectorsConfig.Role connectorsRole(Section root) throws ConfigException {
+        List<String> roles = root.list("roles", ROLES);
+        if (!roles.contains("connectors")) {
+            return ConnectorsConfig.Role.NONE;
+        }
+        return roles.contains("broker")
+                ? ConnectorsConfig.Role.SHARED
+                : ConnectorsConfig.Role.DEDICATED;
     }
 
     private static TopicPolicy topics(Section section) throws ConfigException {

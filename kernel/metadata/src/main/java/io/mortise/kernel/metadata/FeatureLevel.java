@@ -89,7 +89,10 @@ public enum FeatureLevel {
     MESSAGE_NOTES(19, 6),
 
     /** The metadata has the installed drivers and connectors, whose jars the nodes exchange. */
-    SHARED_JARS(20, 6);
+    SHARED_JARS(20, 6),
+
+    /** Nodes with the role {@code connectors} run the tasks of connectors. */
+    CONNECTOR_NODES(21, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -18,13 +18,20 @@ import java.util.stream.LongStream;
 /** The offsets assigned to a source's batches. Offsets of single records are computed on demand. */
 final class AppendedOffsets {
     private final Map<Partition, List<Range>> batches = new HashMap<>();
+    private final List<Range> ranges = new ArrayList<>();
 
-    private record Range(long base, long end) {}
+    record Range(long base, long end) {}
 
     /** Records the next batch of a partition; {@code endOffset} is exclusive. */
     void add(Partition partition, long baseOffset, long endOffset) {
-        batches.computeIfAbsent(partition, first -> new ArrayList<>())
-                .add(new Range(baseOffset, endOffset));
+        var range = new Range(baseOffset, endOffset);
+        batches.computeIfAbsent(partition, first -> new ArrayList<>()).add(range);
+        ranges.add(range);
+    }
+
+    /** Returns the offsets of all batches, in the order of their appends. */
+    List<Range> ranges() {
+        return ranges;
     }
 
     /**
@@ -49,8 +56,8 @@ final class AppendedOffsets {
     /** Passes the partition and the number of records of each batch to {@code action}. */
     void forEachBatch(ObjLongConsumer<Partition> action) {
         batches.forEach(
-                (partition, ranges) ->
-                        ranges.forEach(it -> action.accept(partition, it.end() - it.base())));
+                (partition, ofPartition) ->
+                        ofPartition.forEach(it -> action.accept(partition, it.end() - it.base())));
     }
 
     private PrimitiveIterator.OfLong offsets(Partition partition) {

@@ -5,7 +5,7 @@ package io.mortise.kernel.connector;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
-import io.mortise.kernel.position.ChunkStore;
+import io.mortise.kernel.position.Chunks;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class ChunkedState implements AutoCloseable {
     /** The bytes of old chunks that a commit may clean for each byte that it makes obsolete. */
     private static final int CLEANING_RATE = 4;
 
-    private final ChunkStore store;
+    private final Chunks store;
     private final Reservation memory;
     private final ChunkIndex index;
     private final List<CompletionStage<Void>> writes = new ArrayList<>();
@@ -53,7 +53,7 @@ final class ChunkedState implements AutoCloseable {
     /** The heap of the chunks from {@link #firstStored} to {@link #first}. */
     private long obsoleteBytes;
 
-    ChunkedState(ChunkStore store, Reservation memory, long seed) {
+    ChunkedState(Chunks store, Reservation memory, long seed) {
         this.store = store;
         this.memory = memory;
         this.index = new ChunkIndex(seed);

@@ -10,28 +10,26 @@ import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
-import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.Journal;
-import io.mortise.spi.runtime.Clock;
-import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -46,15 +44,16 @@ final class ConnectorJournal implements Journal {
     private final String name;
     private final byte[] key;
     private final Partition partition;
-    private final Scheduler scheduler;
-    private final Clock clock;
+    private final TaskGroup group;
 
-    private ConnectorJournal(String name, Partition partition, Scheduler scheduler, Clock clock) {
+    /** A mirror may show an append only after it has been answered. */
+    private final AtomicLong appendedEnd = new AtomicLong();
+
+    private ConnectorJournal(String name, Partition partition, TaskGroup group) {
         this.name = name;
         this.key = name.getBytes(UTF_8);
         this.partition = partition;
-        this.scheduler = scheduler;
-        this.clock = clock;
+        this.group = group;
     }
 
     /**
@@ -69,17 +68,23 @@ final class ConnectorJournal implements Journal {
         Topics topics = group.services().topics();
         TenantId tenant = group.definition().tenant();
         String topicName = PREFIX + group.definition().name();
-        Topic topic = topics.find(tenant, topicName);
-        if (topic == null) {
-            topic = await(topics.create(spec(tenant, topicName)));
-        }
-        await(topic.opened());
+        group.backend().sync();
+        Topic found = topics.find(tenant, topicName);
+        Topic topic =
+                found != null
+                        ? found
+                        : TaskGroup.unchecked(
+                                () ->
+                                        group.backend()
+                                                .createTopic(
+                                                        spec(tenant, topicName),
+                                                        TaskBackend.Creation.EXPLICIT));
+        TaskGroup.unchecked(() -> TaskGroup.await(topic.opened()));
         Partition partition = topic.partition(0);
         if (partition == null) {
             throw new RefusedException(Reason.NOT_READY, topicName + " is not open (yet)");
         }
-        return new ConnectorJournal(
-                name, partition, group.services().scheduler(), group.plugin().clock());
+        return new ConnectorJournal(name, partition, group);
     }
 
     private static TopicSpec spec(TenantId tenant, String name) {
@@ -107,22 +112,13 @@ final class ConnectorJournal implements Journal {
         throw new CompletionException(Stages.cause(failed));
     }
 
-    private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
-        try {
-            return TaskGroup.await(stage);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RefusedException(Reason.SHUTTING_DOWN, "interrupted");
-        }
-    }
-
     @Override
     public void append(byte[] entry) {
         ByteBuf batch = Unpooled.buffer(entry.length + 128);
         var builder = new BatchBuilder();
         builder.begin(batch);
         builder.append(
-                clock.wallMillis(),
+                group.plugin().clock().wallMillis(),
                 key,
                 0,
                 key.length,
@@ -130,38 +126,23 @@ final class ConnectorJournal implements Journal {
                 Unpooled.EMPTY_BUFFER,
                 0);
         builder.finish();
-        var durable = new CompletableFuture<@Nullable Refusal>();
-        Refusal refusal = place(batch, durable);
-        while (refusal != null && refusal.reason() == Reason.BUSY) {
-            var room = new CompletableFuture<Void>();
-            partition.onCapacity(Runnable::run, () -> room.complete(null));
-            await(room);
-            refusal = place(batch, durable);
+        try (TaskBackend.Appends appends = group.backend().append(false)) {
+            AppendedOffsets offsets =
+                    TaskGroup.unchecked(
+                            () -> {
+                                appends.add(partition, batch, List.of());
+                                return appends.finish(Map.of());
+                            });
+            appendedEnd.accumulateAndGet(offsets.ranges().getFirst().end(), Math::max);
         }
-        if (refusal == null) {
-            refusal = await(durable);
-        }
-        if (refusal != null) {
-            throw refusal.asException();
-        }
-    }
-
-    private @Nullable Refusal place(ByteBuf batch, CompletableFuture<@Nullable Refusal> durable) {
-        return partition
-                .append(
-                        batch,
-                        -1,
-                        Partition.Origin.BROKER,
-                        AckLevel.DURABLE,
-                        Runnable::run,
-                        durable::complete)
-                .refusal();
     }
 
     @Override
     public void read(Consumer<byte[]> each) {
-        long end = partition.highWatermark();
-        var cursor = new BlockingCursor(partition, scheduler, 0, READ_BYTES, this::lost);
+        long end = Math.max(partition.highWatermark(), appendedEnd.get());
+        var cursor =
+                new BlockingCursor(
+                        partition, group.services().scheduler(), 0, READ_BYTES, this::lost);
         while (cursor.position() < end) {
             try (FetchedBatches read = cursor.read()) {
                 for (FetchedBatches.Part part : read.parts()) {

@@ -3,7 +3,6 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
-import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -18,22 +17,16 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Connector;
-import io.mortise.spi.connector.ConnectorProvider;
-import io.mortise.spi.connector.FormatProvider;
 import io.mortise.spi.connector.SinkConnector;
-import io.mortise.spi.connector.SinkConnectorProvider;
 import io.mortise.spi.connector.SourceConnector;
-import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -54,6 +47,9 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Semaphore trials = new Semaphore(MAX_TRIALS);
     private final Metadata metadata;
     private final ConnectorServices services;
+    private final ConnectorStores stores;
+    private final @Nullable ConnectorPool pool;
+    private final ConnectorHost host;
     private final DefinitionCheck checks;
     private final LoopCheck loops;
     private final BrokerIdentity identity;
@@ -68,6 +64,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     /**
      * Creates the runtime and subscribes to metadata changes.
      *
+     * @param pool null on a single node
      * @param secrets resolves the secret references in settings
      * @param absence maps a plugin id to a sentence that explains why the plugin is not running, or
      *     to null if it is running
@@ -75,25 +72,33 @@ public final class ConnectorRuntime implements AutoCloseable {
     public ConnectorRuntime(
             Metadata metadata,
             ConnectorServices services,
+            ConnectorStores stores,
+            @Nullable ConnectorPool pool,
             SecretReferences secrets,
             Function<String, @Nullable String> absence) {
         this.metadata = metadata;
         this.services = services;
-        this.identity = new BrokerIdentity(services.positions(), this::all);
-        this.checks =
-                new DefinitionCheck(
-                        new ConnectorSettings(secrets), services.formats(), services.topics());
-        this.plugins = new ConnectorPlugins(absence);
+        this.stores = stores;
+        this.pool = pool;
+        this.identity = new BrokerIdentity(stores.positions(), this::all);
+        this.host = new ConnectorHost(metadata, services, secrets, absence, this::tasks);
+        this.checks = host.checks();
+        this.plugins = host.plugins();
+        this.running = host.running();
         this.loops = new LoopCheck(plugins, checks, services.topics());
-        this.running = new RunningConnectors(services.scheduler(), this::tasks);
         this.listening = metadata.onChange(this::changed);
         this.failed =
                 services.metrics()
                         .kernel()
                         .gauge(
                                 "mortise_connector_failed",
-                                "Connectors that have a failed task or lack their plugin",
-                                () -> (double) (running.failed() + unassigned().size()));
+                                "Connectors that have a failed task, or lack their plugin or a"
+                                        + " node",
+                                () ->
+                                        (double)
+                                                (running.failed()
+                                                        + unassigned().size()
+                                                        + waiting().size()));
     }
 
     private void changed(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
@@ -119,7 +124,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     private CompletionStage<Void> clean(ConnectorDefinition definition) {
-        return services.positions()
+        return stores.positions()
                 .delete(definition.tenant(), definition.name())
                 .thenCompose(
                         deleted ->
@@ -132,81 +137,14 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new ConnectorCatalog(plugins, checks);
     }
 
-    /**
-     * Registers a started connector plugin. Its connectors run until the registration is closed,
-     * which blocks until they have stopped.
-     */
-    public Registration register(
-            String pluginId, ConnectorProvider provider, PluginContext context) {
-        ConnectorPlugin plugin = new ConnectorPlugin(provider, context);
-        plugins.put(pluginId, plugin);
-        running.renew(namesOf(pluginId));
-        return () -> unregister(pluginId, plugin);
-    }
-
-    /** Registers a started plugin that provides a sink through the SPI of 0.3. */
-    @SuppressWarnings("deprecation") // Plugins of earlier releases implement this interface.
-    public Registration register(
-            String pluginId, SinkConnectorProvider provider, PluginContext context) {
-        return register(pluginId, new LegacySinkAdapter(provider), context);
-    }
-
-    /** Stops a plugin's tasks, unless another version has replaced it and already owns them. */
-    private void unregister(String pluginId, ConnectorPlugin plugin) {
-        if (plugins.remove(pluginId, plugin)) {
-            running.renew(namesOf(pluginId));
-        }
-        awaitDeleted();
-    }
-
-    /**
-     * Waits for the tasks of deleted connectors, which need their plugin's classes until they stop.
-     */
-    private void awaitDeleted() {
-        List<String> defined = all().stream().map(ConnectorDefinition::name).toList();
-        running.renew(running.names().stream().filter(it -> !defined.contains(it)).toList());
-    }
-
-    /**
-     * Registers a started format plugin. Connectors can use its formats until the registration is
-     * closed, which blocks until none uses them.
-     */
-    public Registration register(FormatProvider provider) {
-        Registration added = services.formats().add(provider);
-        running.renew(namesOf(provider));
-        return () -> {
-            added.close();
-            running.renew(namesOf(provider));
-            awaitDeleted();
-        };
-    }
-
-    /** Returns the names of the connectors that use a provider's formats. */
-    public List<String> namesOf(FormatProvider provider) {
-        Set<String> formats = Formats.namesOf(provider);
-        return all().stream()
-                .filter(
-                        definition ->
-                                Formats.namedBy(definition.settings()).anyMatch(formats::contains))
-                .map(ConnectorDefinition::name)
-                .toList();
+    /** Returns the registry of plugins. */
+    public ConnectorHost host() {
+        return host;
     }
 
     /** Returns true if a connector is defined to read a topic, whether it runs or not. */
     public boolean reads(Topic topic) {
         return all().stream().anyMatch(definition -> SinkTopics.isSelected(definition, topic));
-    }
-
-    /** Returns the names of the connectors that depend on a plugin. */
-    public List<String> namesOf(String pluginId) {
-        List<String> names = new ArrayList<>();
-        for (ConnectorDefinition definition : metadata.image().connectors().values()) {
-            if (definition.plugin().equals(pluginId)) {
-                names.add(definition.name());
-            }
-        }
-        names.sort(null);
-        return names;
     }
 
     /**
@@ -220,40 +158,19 @@ public final class ConnectorRuntime implements AutoCloseable {
         if (definition == null || definition.paused()) {
             return null;
         }
-        ConnectorPlugin plugin = plugins.find(definition.plugin());
-        if (plugin == null) {
+        if (plugins.find(definition.plugin()) == null) {
             if (pluginsExpected) {
                 logUnassigned(definition);
             }
             return null;
         }
-        TaskGroup group = group(definition, plugin, anew);
-        return switch (group.connector()) {
-            case SinkConnector sink ->
-                    new ConnectorTasks(group, index -> new SinkRunner(group, index, sink));
-            case SourceConnector source ->
-                    new ConnectorTasks(group, index -> new SourceRunner(group, index, source));
-            default -> throw unsupported(group.connector());
-        };
+        TaskGroup group = group(definition, anew);
+        return pool == null ? new LocalTasks(group) : pool.start(group);
     }
 
-    private TaskGroup group(ConnectorDefinition definition, ConnectorPlugin plugin, Runnable anew) {
-        DefinitionCheck.ValidDefinition sound = checks.require(plugin, definition);
-        return new TaskGroup(
-                definition,
-                sound.connector(),
-                sound.settings(),
-                plugin.context(),
-                services,
-                identity,
-                metadata::featureLevel,
-                anew);
-    }
-
-    private static RefusedException unsupported(Connector connector) {
-        return new RefusedException(
-                Reason.UNSUPPORTED,
-                "connector type '" + connector.name() + "' is neither a sink nor a source");
+    private TaskGroup group(ConnectorDefinition definition, Runnable anew) {
+        return host.group(
+                definition, new LocalBackend(definition, services, stores, identity), anew);
     }
 
     /** Validates and stores a definition. The connector starts once the definition is committed. */
@@ -290,7 +207,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         ConnectorPlugin plugin = plugins.require(definition.plugin());
         Connector connector = checks.requireNew(plugin, definition).connector();
         if (!(connector instanceof SinkConnector || connector instanceof SourceConnector)) {
-            throw unsupported(connector);
+            throw LocalTasks.unsupported(connector);
         }
     }
 
@@ -423,7 +340,7 @@ public final class ConnectorRuntime implements AutoCloseable {
      * @throws RefusedException if the test fails, with a user-readable reason
      */
     public void test(ConnectorDefinition definition) {
-        TaskGroup group = group(definition, plugins.require(definition.plugin()), () -> {});
+        TaskGroup group = group(definition, () -> {});
         PluginCall.call(
                 group,
                 () -> {
@@ -445,8 +362,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         try {
             check(definition);
-            try (TaskGroup group =
-                    group(definition, plugins.require(definition.plugin()), () -> {})) {
+            try (TaskGroup group = group(definition, () -> {})) {
                 var trial =
                         new SinkTrial(
                                 group,
@@ -477,9 +393,9 @@ public final class ConnectorRuntime implements AutoCloseable {
                                             Long.toString(it.position())));
             return positions;
         }
-        TaskGroup group = group(definition, plugins.require(definition.plugin()), () -> {});
+        TaskGroup group = group(definition, () -> {});
         if (!(group.connector() instanceof SinkConnector sink)) {
-            return new TreeMap<>(services.positions().read(definition.tenant(), name));
+            return new TreeMap<>(stores.positions().read(definition.tenant(), name));
         }
         if (!definition.paused() && sink.keepsPositions(group.settings().connector())) {
             throw new RefusedException( // Querying the external system would fence the tasks.
@@ -521,7 +437,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         new IdleSinkPositions(group, sink).reset();
                     } else {
                         Map<String, @Nullable String> all = new HashMap<>();
-                        services.positions()
+                        stores.positions()
                                 .read(group.definition().tenant(), name)
                                 .keySet()
                                 .forEach(key -> all.put(key, null));
@@ -537,7 +453,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                 () -> {
                     long epoch = group.context(0).epoch();
                     return TaskGroup.await(
-                            services.positions()
+                            stores.positions()
                                     .write(source.tenant(), source.name(), epoch, positions));
                 });
     }
@@ -555,8 +471,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                                         + " is not paused: pause it, change its positions, then"
                                         + " resume it");
                     }
-                    change.accept(
-                            group(definition, plugins.require(definition.plugin()), () -> {}));
+                    change.accept(group(definition, () -> {}));
                 });
     }
 
@@ -623,6 +538,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                 : List.of();
     }
 
+    /** Describes the connectors that no node of the pool can run. Never blocks. */
+    public List<String> waiting() {
+        return pool == null ? List.of() : pool.waiting();
+    }
+
     private void logUnassigned(ConnectorDefinition definition) {
         LOG.warn(
                 "Connector {} cannot run: {}",
@@ -637,10 +557,7 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Returns all definitions, sorted by name. */
     public List<ConnectorDefinition> all() {
-        List<ConnectorDefinition> all = new ArrayList<>();
-        metadata.image().connectors().values().forEach(all::add);
-        all.sort((a, b) -> a.name().compareTo(b.name()));
-        return all;
+        return host.all();
     }
 
     /** Stops all tasks. */
@@ -648,7 +565,6 @@ public final class ConnectorRuntime implements AutoCloseable {
     public void close() {
         listening.close();
         failed.close();
-        plugins.clear();
-        running.close();
+        host.close();
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +81,7 @@ public record ConnectorStatus(
 
     /** The state of a connector or task. */
     public enum State {
-        /** The plugin is not installed or not started. */
+        /** The plugin is not installed or not started, or no node of the pool can run it. */
         UNASSIGNED,
         /** The connector is defined but paused. */
         PAUSED,
@@ -94,9 +96,12 @@ public record ConnectorStatus(
      * The status of one task. The components have the same meaning as for the connector.
      *
      * @param task the zero-based task index
+     * @param node the id of the node with the role {@code connectors} that runs the task, or null
+     *     for the active node
      */
     public record TaskStatus(
             int task,
+            @Nullable Integer node,
             State state,
             int attempts,
             String lastError,
@@ -109,6 +114,26 @@ public record ConnectorStatus(
             counters = Collections.unmodifiableMap(new TreeMap<>(counters));
             lastRejected = List.copyOf(lastRejected);
             lag = List.copyOf(lag);
+        }
+
+        /** Returns the status of a task that its node has not reported yet. */
+        static TaskStatus starting(int task, int node) {
+            return new TaskStatus(
+                    task, node, State.RETRYING, 0, "", 0, 0, Map.of(), List.of(), List.of());
+        }
+
+        TaskStatus on(int nodeId) {
+            return new TaskStatus(
+                    task,
+                    nodeId,
+                    state,
+                    attempts,
+                    lastError,
+                    written,
+                    rejected,
+                    counters,
+                    lastRejected,
+                    lag);
         }
     }
 

@@ -12,14 +12,12 @@ import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.HeaderEncoder;
 import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.kernel.routing.TopicNames;
-import io.mortise.kernel.runtime.Stages;
-import io.mortise.spi.Refusal;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
-import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.SinkConnector;
@@ -37,7 +35,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
@@ -63,6 +60,7 @@ final class DeadLetterWriter {
     private final ConnectorDefinition definition;
     private final String name;
     private final Topics topics;
+    private final TaskBackend backend;
     private final Predicate<String> carried;
     private final int task;
     private final String connectorClass;
@@ -77,6 +75,7 @@ final class DeadLetterWriter {
             ConnectorDefinition definition,
             String name,
             Topics topics,
+            TaskBackend backend,
             Predicate<String> carried,
             int task,
             String connectorClass,
@@ -85,6 +84,7 @@ final class DeadLetterWriter {
         this.definition = definition;
         this.name = name;
         this.topics = topics;
+        this.backend = backend;
         this.carried = carried;
         this.task = task;
         this.connectorClass = connectorClass;
@@ -101,6 +101,7 @@ final class DeadLetterWriter {
                         group.definition(),
                         name,
                         group.services().topics(),
+                        group.backend(),
                         group.sinkTopics()::selects,
                         task,
                         group.connector().getClass().getName(),
@@ -138,7 +139,8 @@ final class DeadLetterWriter {
         if (topic != null) {
             return topic;
         }
-        return Stages.join(topics.createAutomatically(definition.tenant(), name));
+        var spec = new TopicSpec(definition.tenant(), name, -1, Map.of(), false);
+        return TaskGroup.unchecked(() -> backend.createTopic(spec, TaskBackend.Creation.AUTOMATIC));
     }
 
     /**
@@ -147,47 +149,29 @@ final class DeadLetterWriter {
      * @throws RefusedException if any of them could not be written
      */
     void keep(Stage stage, List<RejectedRecord> records, long nowMillis) {
-        Topic topic = topic();
-        List<CompletableFuture<@Nullable Refusal>> answers = new ArrayList<>();
-        for (RejectedRecord record : records) {
-            answers.add(keep(topic, stage, record, nowMillis));
-        }
-        for (CompletableFuture<@Nullable Refusal> answer : answers) {
-            Refusal refusal = answer.join();
-            if (refusal != null) {
-                throw new RefusedException(refusal);
-            }
-        }
+        var _ = TaskGroup.unchecked(() -> append(stage, records, nowMillis));
     }
 
-    private CompletableFuture<@Nullable Refusal> keep(
-            Topic topic, Stage stage, RejectedRecord rejected, long nowMillis) {
-        int index = rejected.source().partition() % topic.partitionCount();
-        CompletableFuture<@Nullable Refusal> answer = new CompletableFuture<>();
-        Placement placement = new Placement();
-        Runnable answered =
-                () -> {
-                    if (placement.refusal() != null) {
-                        answer.complete(placement.refusal());
-                    }
-                };
-        ByteBuf batch = batch(stage, rejected, nowMillis);
-        try {
-            if (topic.append(
-                    index,
-                    batch,
-                    Partition.Origin.BROKER,
-                    AckLevel.DURABLE,
-                    Runnable::run,
-                    answer::complete,
-                    placement,
-                    answered)) {
-                answered.run();
+    private AppendedOffsets append(Stage stage, List<RejectedRecord> records, long nowMillis)
+            throws InterruptedException {
+        Topic topic = topic();
+        TaskGroup.await(topic.opened());
+        try (TaskBackend.Appends appends = backend.append(false)) {
+            for (RejectedRecord record : records) {
+                Partition to =
+                        topic.partition(record.source().partition() % topic.partitionCount());
+                if (to == null) {
+                    throw new RefusedException(Reason.NOT_READY, name + " is not open (yet)");
+                }
+                ByteBuf batch = batch(stage, record, nowMillis);
+                try {
+                    appends.add(to, batch, List.of());
+                } finally {
+                    batch.release();
+                }
             }
-        } finally {
-            batch.release();
+            return appends.finish(Map.of());
         }
-        return answer;
     }
 
     private ByteBuf batch(Stage stage, RejectedRecord rejected, long nowMillis) {

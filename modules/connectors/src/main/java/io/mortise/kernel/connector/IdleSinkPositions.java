@@ -135,7 +135,9 @@ final class IdleSinkPositions {
     private CompletionStage<Void> store(long epoch, Map<String, String> positions, boolean reset)
             throws InterruptedException {
         List<String> state =
-                group.kept(epoch).keySet().stream().filter(ProcessorState::owns).toList();
+                group.backend().readSettled(epoch).keySet().stream()
+                        .filter(ProcessorState::owns)
+                        .toList();
         if (!reset && !state.isEmpty() && connector instanceof ProcessorConnector) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
@@ -144,10 +146,9 @@ final class IdleSinkPositions {
         }
         Map<String, @Nullable String> changes = new HashMap<>(positions);
         state.forEach(key -> changes.put(key, null));
-        return group.services()
-                .positions()
-                .write(definition.tenant(), definition.name(), epoch, changes)
-                .thenCompose(_ -> group.chunks(epoch).retain(0, 0));
+        return group.backend()
+                .write(definition.name(), epoch, changes)
+                .thenCompose(_ -> group.backend().chunks(epoch).retain(0, 0));
     }
 
     private Partition partition(String name, List<String> carried) {

@@ -66,8 +66,11 @@ final class PartitionMerge {
     }
 
     PartitionMerge(
-            List<SinkReader> readers, AppendOrder order, Clock clock, boolean awaitsTransactions) {
-        this.barrier = awaitsTransactions ? new TransactionBarrier(readers) : null;
+            List<SinkReader> readers,
+            AppendOrder order,
+            Clock clock,
+            @Nullable TransactionBarrier barrier) {
+        this.barrier = barrier;
         this.inputs = readers.stream().map(reader -> input(reader, order)).toList();
         this.clock = clock;
         this.current = inputs.getFirst();

@@ -4,11 +4,8 @@ package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
-import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.FeatureLevel;
-import io.mortise.kernel.position.Transaction;
-import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -23,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -45,7 +43,7 @@ final class ProcessorCommit implements AutoCloseable {
     private final long epoch;
     private final List<String> outputs;
     private final SourceTopics topics;
-    private final TransactionalProducer producer;
+    private final TaskBackend.Producer producer;
     private final ProcessorState state;
     private final ProcessorOutput output;
     private final SinkProgress progress;
@@ -68,13 +66,11 @@ final class ProcessorCommit implements AutoCloseable {
         this.topics =
                 new SourceTopics(
                         group.services().topics(),
+                        group.backend(),
                         definition.tenant(),
                         List.of(),
                         name -> connector.topicConfig(group.settings().connector(), name));
-        this.producer =
-                group.services()
-                        .transactions()
-                        .producer(definition.tenant(), definition.name(), epoch);
+        this.producer = group.backend().producer(epoch);
         this.state = new ProcessorState(group, connector);
         this.progress = progress;
         this.counts = progress.counts();
@@ -170,10 +166,7 @@ final class ProcessorCommit implements AutoCloseable {
             checkRetention(records);
             places.clear();
         } else if (!changes.isEmpty()) {
-            TaskGroup.await(
-                    group.services()
-                            .positions()
-                            .write(definition.tenant(), definition.name(), epoch, changes));
+            TaskGroup.await(group.backend().write(definition.name(), epoch, changes));
         }
         output.takeIncrements().forEach(counts::add);
         state.afterCommit();
@@ -202,17 +195,12 @@ final class ProcessorCommit implements AutoCloseable {
 
     private void write(List<SourceRecord> records, Map<String, @Nullable String> changes)
             throws InterruptedException {
-        Transaction transaction = TaskGroup.await(producer.begin());
+        TaskBackend.Appends transaction = producer.begin(new LinkedHashSet<>(places));
         try (var appends = new SourceAppends(transaction, group.plugin().clock().wallMillis())) {
-            TaskGroup.await(
-                    transaction.enlist(places.stream().distinct().map(PartitionKey::of).toList()));
             for (int i = 0; i < records.size(); i++) {
                 appends.add(places.get(i), records.get(i));
             }
-            group.countWrites(appends.finish());
-            TaskGroup.await(transaction.commit(changes));
-        } finally {
-            transaction.abort(); // No effect after a commit.
+            var _ = appends.finish(changes);
         }
     }
 

@@ -25,7 +25,7 @@ public final class ProcessorMemory {
     private static final long LARGE_BYTES = 64 << 20;
 
     private final long limitBytes;
-    private final LongSupplier storedBytes;
+    private final @Nullable LongSupplier storedBytes;
     private final Function<String, @Nullable Refusal> budget;
 
     /** The sum of all reservations, less their parts that are in {@link #storedBytes}. */
@@ -34,11 +34,14 @@ public final class ProcessorMemory {
     /**
      * Creates the share.
      *
-     * @param storedBytes returns the heap that the stored positions take
+     * @param storedBytes returns the heap that the stored positions take; null if they are on
+     *     another node
      * @param budget see {@link io.mortise.spi.runtime.MemoryBudget#admit}
      */
     public ProcessorMemory(
-            long limitBytes, LongSupplier storedBytes, Function<String, @Nullable Refusal> budget) {
+            long limitBytes,
+            @Nullable LongSupplier storedBytes,
+            Function<String, @Nullable Refusal> budget) {
         this.limitBytes = limitBytes;
         this.storedBytes = storedBytes;
         this.budget = budget;
@@ -50,7 +53,15 @@ public final class ProcessorMemory {
     }
 
     long usedBytes() {
-        return reservedBytes.get() + storedBytes.getAsLong();
+        return reservedBytes.get() + (storedBytes == null ? 0 : storedBytes.getAsLong());
+    }
+
+    /** Throws a {@link RefusedException} unless a task on another node may store more state. */
+    void requireRoomToStore() {
+        new Reservation(
+                        "the connector's stored state on the active node",
+                        "Make it keep fewer entries")
+                .requireRoom(STEP_BYTES);
     }
 
     /**
@@ -105,7 +116,7 @@ public final class ProcessorMemory {
          * Declares how much of the estimate is stored among the positions, so that it counts once.
          */
         void includeStored(long storedPart) {
-            update(bytes, storedPart);
+            update(bytes, storedBytes == null ? 0 : storedPart);
         }
 
         void release() {

@@ -97,7 +97,7 @@ final class ProcessorState implements AutoCloseable {
      */
     void load(long epoch) throws InterruptedException {
         close();
-        Map<String, String> stored = group.kept(epoch);
+        Map<String, String> stored = group.backend().readSettled(epoch);
         stored.forEach(
                 (key, value) -> {
                     if (key.startsWith(ENTRY_PREFIX)) {
@@ -107,7 +107,9 @@ final class ProcessorState implements AutoCloseable {
                     }
                 });
         String advice = resetAdvice(group.definition().name());
-        chunks = new ChunkedState(group.chunks(epoch), memory, group.plugin().random().nextLong());
+        chunks =
+                new ChunkedState(
+                        group.backend().chunks(epoch), memory, group.plugin().random().nextLong());
         if (!chunks.load(stored.get(RANGE_KEY))) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,

@@ -72,6 +72,7 @@ final class ProcessorTables implements AutoCloseable {
             return true;
         }
         long stamp = inputs.stream().mapToLong(SinkReader::lastStamp).max().orElse(OrderStamp.NONE);
+        group.backend().sync();
         tables.values().forEach(it -> it.markEnd(stamp));
         for (LookupTable table : tables.values()) {
             await(table, thread, progress);

@@ -11,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.UnpooledByteBufAllocator;
 
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 /** Makes records of sources the retained MQTT messages of their addresses. Thread-safe. */
 public final class RetainedRecords {
     private final Supplier<@Nullable RetainedSink> sinks;
+    private final Clock clock;
 
     /** Stores the copies of all sources. */
     private final LoopTurn turn;
@@ -34,7 +36,9 @@ public final class RetainedRecords {
      *
      * @param sinks returns null until the retained messages have been recovered
      */
-    public RetainedRecords(Supplier<@Nullable RetainedSink> sinks, Scheduler scheduler) {
+    public RetainedRecords(
+            Supplier<@Nullable RetainedSink> sinks, Scheduler scheduler, Clock clock) {
+        this.clock = clock;
         this.sinks = sinks;
         this.turn =
                 new LoopTurn(
@@ -48,7 +52,8 @@ public final class RetainedRecords {
      * @throws RefusedException if a limit on retained messages is reached
      */
     List<CompletableFuture<@Nullable Refusal>> append(
-            Partition to, List<Message> messages, long nowMillis, Supplier<Placement> append) {
+            Partition to, List<Message> messages, Supplier<Placement> append) {
+        long nowMillis = clock.wallMillis();
         RetainedSink sink = admit(to, messages);
         List<CompletableFuture<@Nullable Refusal>> stored = new ArrayList<>();
         Lock placing = sink.placing();

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -65,6 +66,17 @@ final class RunningConnectors implements AutoCloseable {
     /** Stops a connector's tasks and starts new ones if it should run. */
     void renew(String name) {
         within(name, slot -> renew(name, slot));
+    }
+
+    /** Like {@link #renew(String)}, unless a condition holds once no other operation runs. */
+    void renewUnless(String name, BooleanSupplier condition) {
+        within(
+                name,
+                slot -> {
+                    if (!condition.getAsBoolean()) {
+                        renew(name, slot);
+                    }
+                });
     }
 
     /**
@@ -173,7 +185,7 @@ final class RunningConnectors implements AutoCloseable {
                 name,
                 slot -> {
                     ConnectorTasks tasks = slot.tasks;
-                    if (tasks == null || task < 0 || task >= tasks.count()) {
+                    if (tasks == null || task < 0 || task >= tasks.status().tasks().size()) {
                         throw new RefusedException(
                                 Reason.UNKNOWN_RESOURCE,
                                 "connector " + name + " has no task " + task + ": see its status");
@@ -217,7 +229,7 @@ final class RunningConnectors implements AutoCloseable {
             return ConnectorStatus.idle(State.FAILED, fault);
         }
         ConnectorTasks tasks = slot.tasks;
-        return tasks == null ? null : ConnectorStatus.of(tasks.status());
+        return tasks == null ? null : tasks.status();
     }
 
     /** Returns the names of the connectors that have tasks or an error. */

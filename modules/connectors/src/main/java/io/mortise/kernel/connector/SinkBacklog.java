@@ -6,7 +6,6 @@ import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
-import io.mortise.spi.broker.RetentionHold.Policy;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.slf4j.Logger;
@@ -30,6 +29,7 @@ final class SinkBacklog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkBacklog.class);
 
     private final String connector;
+    private final TaskBackend backend;
     private final TaskCounts counts;
     private final Map<Partition, Entry> entries = new LinkedHashMap<>();
 
@@ -43,11 +43,12 @@ final class SinkBacklog implements AutoCloseable {
 
         Entry(Partition partition, long neededFrom) {
             this.neededFrom = neededFrom;
-            this.hold = partition.hold(neededFrom, Policy.DROP_OLDEST, SinkBacklog.this::overtaken);
+            this.hold = backend.hold(partition, neededFrom, SinkBacklog.this::overtaken);
         }
     }
 
-    SinkBacklog(String connector, TaskCounts counts) {
+    SinkBacklog(String connector, TaskBackend backend, TaskCounts counts) {
+        this.backend = backend;
         this.connector = connector;
         this.counts = counts;
     }

@@ -101,12 +101,13 @@ final class SinkPositions {
 
     private Map<SinkPartition, Position> kept() {
         Map<SinkPartition, Position> positions = new HashMap<>();
-        withoutState(group.services().positions(), definition.tenant(), definition.name())
+        group.backend()
+                .read(definition.name())
                 .forEach((key, text) -> read(key, text.split(" ", -1), positions));
         return positions;
     }
 
-    private static Map<String, String> withoutState(Positions store, TenantId tenant, String name) {
+    static Map<String, String> withoutState(Positions store, TenantId tenant, String name) {
         return store.read(tenant, name, key -> !ProcessorState.owns(key));
     }
 
@@ -161,11 +162,10 @@ final class SinkPositions {
     CompletionStage<Void> requireSameTopics(
             List<Partition> partitions, Map<SinkPartition, Long> theirs)
             throws InterruptedException {
-        Positions store = group.services().positions();
-        Map<String, String> lasting = store.read(definition.tenant(), topicNotes());
+        TaskBackend store = group.backend();
+        Map<String, String> lasting = store.read(topicNotes());
         // Release 0.4.0 stored the notes under the connector's own name.
-        Map<String, String> noted =
-                new HashMap<>(store.read(definition.tenant(), definition.name()));
+        Map<String, String> noted = new HashMap<>(store.read(definition.name()));
         noted.putAll(lasting);
         Map<SinkPartition, Position> fresh = new HashMap<>();
         for (Partition partition : partitions) {
@@ -209,13 +209,13 @@ final class SinkPositions {
      */
     CompletionStage<Void> noteTopics(Map<SinkPartition, Position> positions)
             throws InterruptedException {
-        return write(topicNotes(), group.epoch(topicNotes()), positions);
+        return write(topicNotes(), group.backend().epoch(topicNotes()), positions);
     }
 
     /** Records the leader epochs for {@link DivergenceCheck}. They also outlive the connector. */
     CompletionStage<Void> noteEpochs(Map<SinkPartition, Position> positions)
             throws InterruptedException {
-        return write(epochNotes(), group.epoch(epochNotes()), positions);
+        return write(epochNotes(), group.backend().epoch(epochNotes()), positions);
     }
 
     /** Returns the epochs of {@link #noteEpochs}, except those of deleted topics. */
@@ -253,9 +253,7 @@ final class SinkPositions {
                                         + partition.topic().id()
                                         + " "
                                         + noted.leaderEpoch()));
-        return group.services()
-                .positions()
-                .write(definition.tenant(), branchNotes(), group.epoch(branchNotes()), texts);
+        return group.backend().write(branchNotes(), group.backend().epoch(branchNotes()), texts);
     }
 
     Map<Partition, NotedBranches> notedBranches(Collection<Partition> partitions) {
@@ -269,7 +267,7 @@ final class SinkPositions {
 
     private <T> Map<Partition, T> parse(
             String name, Collection<Partition> partitions, Function<String[], T> parser) {
-        Map<String, String> texts = group.services().positions().read(definition.tenant(), name);
+        Map<String, String> texts = group.backend().read(name);
         Map<Partition, T> parsed = new HashMap<>();
         for (Partition partition : partitions) {
             String[] fields = fieldsOf(partition, texts);
@@ -286,7 +284,7 @@ final class SinkPositions {
      */
     CompletionStage<Void> noteExported(Map<SinkPartition, Position> positions)
             throws InterruptedException {
-        return write(exportNotes(), group.epoch(exportNotes()), positions);
+        return write(exportNotes(), group.backend().epoch(exportNotes()), positions);
     }
 
     /**
@@ -296,11 +294,9 @@ final class SinkPositions {
      * @param keptHere true if the broker stores the positions
      */
     Map<Partition, Long> lastKnown(List<Partition> partitions, boolean keptHere) {
-        Positions store = group.services().positions();
-        Map<String, String> texts =
-                withoutState(
-                        store, definition.tenant(), keptHere ? definition.name() : exportNotes());
-        Map<String, String> connected = store.read(definition.tenant(), topicNotes());
+        TaskBackend store = group.backend();
+        Map<String, String> texts = store.read(keptHere ? definition.name() : exportNotes());
+        Map<String, String> connected = store.read(topicNotes());
         Map<Partition, Long> offsets = new LinkedHashMap<>();
         for (Partition partition : partitions) {
             String[] fields = fieldsOf(partition, texts);
@@ -383,9 +379,7 @@ final class SinkPositions {
 
     private CompletionStage<Void> write(
             String name, long epoch, Map<SinkPartition, Position> positions) {
-        return group.services()
-                .positions()
-                .write(definition.tenant(), name, epoch, texts(positions));
+        return group.backend().write(name, epoch, texts(positions));
     }
 
     /** Returns positions in their stored form. */

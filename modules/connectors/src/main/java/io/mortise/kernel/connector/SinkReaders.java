@@ -143,7 +143,12 @@ final class SinkReaders implements AutoCloseable {
         for (List<SinkReader> inputs : together.values()) {
             turns.add(
                     new PartitionMerge(
-                            inputs, group.services().order(), group.plugin().clock(), processor));
+                            inputs,
+                            group.services().order(),
+                            group.plugin().clock(),
+                            processor
+                                    ? new TransactionBarrier(inputs, group.backend()::sync)
+                                    : null));
         }
         return added;
     }

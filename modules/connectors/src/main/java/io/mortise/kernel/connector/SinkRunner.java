@@ -29,7 +29,7 @@ final class SinkRunner implements TaskRunner {
                 new SinkProgress(
                         counts,
                         new RejectedRecords(letters, group, counts),
-                        new SinkBacklog(group.definition().name(), counts));
+                        new SinkBacklog(group.definition().name(), group.backend(), counts));
         group.showLag(index, progress::lag);
     }
 
@@ -66,6 +66,7 @@ final class SinkRunner implements TaskRunner {
         String error = thread.lastError();
         return new TaskStatus(
                 index,
+                null,
                 state,
                 thread.attempts(),
                 error.isEmpty() ? progress.notice() : error,

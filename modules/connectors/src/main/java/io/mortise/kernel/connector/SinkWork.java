@@ -381,6 +381,7 @@ final class SinkWork implements TaskThread.Work {
                         group, Stream.concat(partitions.stream(), replayed.stream()).toList());
         check.storeMissingEpochs();
         Map<SinkPartition, Long> theirs = task.start(names);
+        group.backend().sync(); // Earlier tasks may have exported more than this node has seen.
         TaskGroup.await(new SinkPositions(group).requireSameTopics(partitions, theirs));
         List<Divergence> diverged = check.find(theirs);
         if (!diverged.isEmpty()) {

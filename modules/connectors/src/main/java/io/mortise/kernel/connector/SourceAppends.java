@@ -2,18 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderEncoder;
-import io.mortise.spi.Reason;
-import io.mortise.spi.Refusal;
-import io.mortise.spi.RefusedException;
-import io.mortise.spi.Remedy;
-import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
-import io.mortise.spi.broker.Placement;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
@@ -28,42 +21,32 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
- * Appends a source's records in batches, preserving their order within each partition. Headers are
+ * Encodes a source's records in batches, preserving their order within each partition. Headers are
  * treated as plain data regardless of their names, except in retained records, which have batches
  * of their own. Confined to the task's thread, which blocks under backpressure.
  */
 final class SourceAppends implements AutoCloseable {
     private static final int FULL_BYTES = 256 * 1024;
 
-    private final @Nullable Transaction transaction;
+    private final TaskBackend.Appends target;
     private final long nowMillis;
     private final Map<Partition, Open> open = new LinkedHashMap<>();
-    private final List<CompletableFuture<@Nullable Refusal>> answers = new ArrayList<>();
     private final ByteBuf headers = Unpooled.buffer();
-    private final AppendedOffsets offsets = new AppendedOffsets();
 
     /** A batch that is being built. */
     private static final class Open {
         final ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(FULL_BYTES / 16);
         final BatchBuilder builder = new BatchBuilder();
 
-        /** All records of the batch if it has a {@link #store}, and otherwise empty. */
+        /** All records of the batch as retained messages, or none. */
         final List<Message> retained = new ArrayList<>(0);
-
-        @Nullable RetainedRecords store;
     }
 
-    /**
-     * Creates an appender.
-     *
-     * @param transaction the transaction of the records, or null if there is none
-     */
-    SourceAppends(@Nullable Transaction transaction, long nowMillis) {
-        this.transaction = transaction;
+    /** Takes over a write, and closes it at the end. */
+    SourceAppends(TaskBackend.Appends target, long nowMillis) {
+        this.target = target;
         this.nowMillis = nowMillis;
     }
 
@@ -72,11 +55,9 @@ final class SourceAppends implements AutoCloseable {
     }
 
     /** Adds a record that is also a retained message. There must be no transaction. */
-    void addRetained(Partition to, SourceRecord record, Message message, RetainedRecords store)
+    void addRetained(Partition to, SourceRecord record, Message message)
             throws InterruptedException {
-        Open batch = add(to, record, true);
-        batch.retained.add(message);
-        batch.store = store;
+        add(to, record, true).retained.add(message);
     }
 
     private Open add(Partition to, SourceRecord record, boolean retained)
@@ -98,17 +79,13 @@ final class SourceAppends implements AutoCloseable {
         Open batch = open.get(to);
         if (batch != null
                 && (batch.builder.sizeBytes() + most > FULL_BYTES
-                        || (batch.store != null) != retained)) {
+                        || batch.retained.isEmpty() == retained)) {
             append(to, batch);
             batch = null;
         }
         if (batch == null) {
             batch = new Open();
-            batch.builder.begin(
-                    batch.bytes,
-                    retained
-                            ? BatchFormat.BROKER_BUILT
-                            : transaction == null ? 0 : BatchFormat.TRANSACTIONAL);
+            batch.builder.begin(batch.bytes, retained ? BatchFormat.BROKER_BUILT : 0);
             open.put(to, batch);
         }
         batch.builder.append(
@@ -120,84 +97,26 @@ final class SourceAppends implements AutoCloseable {
         return batch;
     }
 
-    /** Appends the open batches and blocks until all records meet their topics' durability. */
-    AppendedOffsets finish() throws InterruptedException {
+    /** Appends the open batches. See {@link TaskBackend.Appends#finish}. */
+    AppendedOffsets finish(Map<String, ? extends @Nullable String> positions)
+            throws InterruptedException {
         for (Partition to : List.copyOf(open.keySet())) {
             append(to, open.get(to));
         }
-        for (CompletableFuture<@Nullable Refusal> answer : answers) {
-            Refusal refusal = TaskGroup.await(answer);
-            if (refusal != null) {
-                throw refused(refusal);
-            }
-        }
-        return offsets;
+        return target.finish(positions);
     }
 
     private void append(Partition to, Open batch) throws InterruptedException {
-        if (transaction == null) {
-            batch.builder.finish();
-        } else {
-            batch.builder.finish(transaction.producerId(), transaction.epoch());
-        }
-        var answer = new CompletableFuture<@Nullable Refusal>();
-        Refusal refusal = place(to, batch, answer);
-        while (refusal != null && refusal.reason() == Reason.BUSY) {
-            var room = new CompletableFuture<Void>();
-            to.onCapacity(Runnable::run, () -> room.complete(null));
-            TaskGroup.await(room);
-            refusal = place(to, batch, answer);
-        }
-        if (refusal != null) {
-            throw refused(refusal);
-        }
+        batch.builder.finish();
+        target.add(to, batch.bytes, batch.retained);
         open.remove(to);
         batch.bytes.release();
-        answers.add(answer);
-    }
-
-    private @Nullable Refusal place(
-            Partition to, Open batch, CompletableFuture<@Nullable Refusal> answer) {
-        var placement = new Placement();
-        Supplier<Placement> append =
-                () -> {
-                    to.append(
-                            batch.bytes,
-                            -1,
-                            Partition.Origin.BROKER,
-                            AckLevel.DURABLE,
-                            Runnable::run,
-                            answer::complete,
-                            placement);
-                    return placement;
-                };
-        if (batch.store == null) {
-            var _ = append.get();
-        } else {
-            answers.addAll(batch.store.append(to, batch.retained, nowMillis, append));
-        }
-        if (placement.refusal() == null) {
-            offsets.add(to, placement.baseOffset(), placement.endOffset());
-        }
-        return placement.refusal();
-    }
-
-    /**
-     * Converts a refusal to an exception. A fenced or ended transaction and a leadership change are
-     * made retriable, because the records did not cause them.
-     */
-    private static RefusedException refused(Refusal refusal) {
-        boolean ended =
-                refusal.reason() == Reason.FENCED_PRODUCER
-                        || refusal.reason() == Reason.INVALID_TRANSACTION;
-        return ended || refusal.remedy() == Remedy.GO_ELSEWHERE
-                ? new RefusedException(Reason.NOT_READY, refusal.message())
-                : refusal.asException();
     }
 
     @Override
     public void close() {
         open.values().forEach(batch -> batch.bytes.release());
         open.clear();
+        target.close();
     }
 }

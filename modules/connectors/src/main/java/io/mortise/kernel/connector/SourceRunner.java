@@ -64,6 +64,7 @@ final class SourceRunner implements TaskRunner {
     public TaskStatus status() {
         return new TaskStatus(
                 index,
+                null,
                 thread.state(),
                 thread.attempts(),
                 errorOrWarnings(),

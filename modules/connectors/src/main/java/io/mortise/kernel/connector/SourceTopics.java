@@ -4,21 +4,24 @@ package io.mortise.kernel.connector;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.kernel.connector.TaskBackend.Creation;
+import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.kernel.routing.AddressBuffer;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.Murmur2;
 import io.mortise.kernel.routing.TopicNames;
-import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.Unpooled;
 
@@ -27,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -38,7 +40,8 @@ final class SourceTopics {
     private static final String ANY_END = "*";
     private static final Origins<RuntimeException> NO_ORIGINS = _ -> Map.of();
 
-    private final BrokerTopics topics;
+    private final Topics topics;
+    private final TaskBackend backend;
     private final TenantId tenant;
     private final List<String> allowed;
     private final Function<String, Map<String, String>> configs;
@@ -48,6 +51,8 @@ final class SourceTopics {
 
     /** The partition of that topic for records without a key. */
     private int keyless;
+
+    private int maxPayloadBytes;
 
     /** See {@link io.mortise.spi.connector.SourceTask#originConfig}. */
     interface Origins<E extends Exception> {
@@ -72,11 +77,13 @@ final class SourceTopics {
      *     io.mortise.spi.connector.SourceConnector#topicConfig}
      */
     SourceTopics(
-            BrokerTopics topics,
+            Topics topics,
+            TaskBackend backend,
             TenantId tenant,
             List<String> allowed,
             Function<String, Map<String, String>> configs) {
         this.topics = topics;
+        this.backend = backend;
         this.tenant = tenant;
         this.allowed = allowed;
         this.configs = configs;
@@ -116,11 +123,14 @@ final class SourceTopics {
                     "it is retained, but the name of a header begins with "
                             + HeaderNames.RESERVED_PREFIX);
         }
-        byte[] value = record.value();
+        return retained(address, record.value(), record.headers());
+    }
+
+    static Message retained(String address, byte @Nullable [] value, List<Header> headers) {
         return new Message(
                 Address.of(address),
                 value == null ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(value),
-                record.headers(),
+                headers,
                 (byte) 1,
                 true,
                 -1);
@@ -137,37 +147,37 @@ final class SourceTopics {
      * @throws UnroutableRecordException if no partition can accept the record
      * @throws RefusedException if the partition cannot be determined at present
      */
-    TransactionalPartition place(SourceRecord record)
-            throws UnroutableRecordException, InterruptedException {
+    Partition place(SourceRecord record) throws UnroutableRecordException, InterruptedException {
         return place(record, NO_ORIGINS);
     }
 
     /** Like {@link #place(SourceRecord)}, for a record that is a copy. */
-    <E extends Exception> TransactionalPartition place(SourceRecord record, Origins<E> origins)
+    <E extends Exception> Partition place(SourceRecord record, Origins<E> origins)
             throws UnroutableRecordException, InterruptedException, E {
         Topic topic = last;
         if (topic == null || !topic.name().equals(record.topic())) {
             topic = topic(record.topic(), origins);
             last = topic;
+            maxPayloadBytes = PartitionSettings.maxPayloadBytes(topic);
             keyless = index(topic.name().getBytes(UTF_8), topic);
         }
         int index = index(record, topic);
         if (topic.partition(index) == null) {
             TaskGroup.await(topic.opened()); // The topic may have just been created.
         }
-        var partition = (TransactionalPartition) topic.partition(index);
+        Partition partition = topic.partition(index);
         if (partition == null) {
             throw new RefusedException(
                     Reason.NOT_READY,
                     "partition " + topic.name() + "-" + index + " is not open (yet)");
         }
         int bytes = record.value() == null ? 0 : record.value().length;
-        if (bytes > partition.maxPayloadBytes()) {
+        if (bytes > maxPayloadBytes) {
             throw new UnroutableRecordException(
                     "its value has "
                             + bytes
                             + " bytes, and max.message.bytes of the topic is "
-                            + partition.maxPayloadBytes());
+                            + maxPayloadBytes);
         }
         return partition;
     }
@@ -222,16 +232,15 @@ final class SourceTopics {
                 : name.equals(allowed);
     }
 
-    private <E extends Exception> CompletionStage<Topic> startCreation(
-            String name, Origins<E> origins) throws E {
+    private <E extends Exception> Topic createConfigured(String name, Origins<E> origins)
+            throws InterruptedException, E {
         Map<String, String> config = configs.apply(name);
         if (!config.isEmpty()) {
-            return topics.create(spec(name, config));
+            return backend.createTopic(spec(name, config), Creation.EXPLICIT);
         }
         config = origins.config(name);
-        return config.isEmpty()
-                ? topics.createAutomatically(tenant, name)
-                : topics.createForCopy(spec(name, config));
+        return backend.createTopic(
+                spec(name, config), config.isEmpty() ? Creation.AUTOMATIC : Creation.FOR_COPY);
     }
 
     private TopicSpec spec(String name, Map<String, String> withPartitions) {
@@ -247,9 +256,7 @@ final class SourceTopics {
             throw new UnroutableRecordException("the topic name is invalid");
         }
         try {
-            Topic created = TaskGroup.await(startCreation(name, origins));
-            TaskGroup.await(created.opened());
-            return created;
+            return createConfigured(name, origins);
         } catch (RefusedException refused) {
             Topic others = topics.find(tenant, name);
             if (others != null) {

@@ -7,9 +7,6 @@ import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.convert.Stage;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
-import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.position.Transaction;
-import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
@@ -49,7 +46,7 @@ final class SourceWork implements TaskThread.Work {
     private final RejectedRecords rejected;
     private final boolean tolerant;
     private final SourceTopics topics;
-    private final TransactionalProducer producer;
+    private final TaskBackend.Producer producer;
     private final SourceTask task;
     private final Conversion conversion;
     private final Consumer<String> retentionWarnings;
@@ -83,13 +80,11 @@ final class SourceWork implements TaskThread.Work {
         this.topics =
                 new SourceTopics(
                         group.services().topics(),
+                        group.backend(),
                         definition.tenant(),
                         definition.topics(),
                         topic -> connector.topicConfig(context.settings(), topic));
-        this.producer =
-                group.services()
-                        .transactions()
-                        .producer(definition.tenant(), definition.name(), context.epoch());
+        this.producer = group.backend().producer(context.epoch());
         this.conversion = group.conversion();
         this.task = connector.task(context);
     }
@@ -99,7 +94,7 @@ final class SourceWork implements TaskThread.Work {
         thread.warn(thread.call(task::warnings));
         thread.call(
                 () -> {
-                    task.start(group.kept(context.epoch()));
+                    task.start(group.backend().readSettled(context.epoch()));
                     return true;
                 });
         thread.running();
@@ -140,10 +135,7 @@ final class SourceWork implements TaskThread.Work {
         }
         if (!moved.isEmpty()) {
             var definition = group.definition();
-            TaskGroup.await(
-                    group.services()
-                            .positions()
-                            .write(definition.tenant(), definition.name(), context.epoch(), moved));
+            TaskGroup.await(group.backend().write(definition.name(), context.epoch(), moved));
         }
         return true;
     }
@@ -299,46 +291,31 @@ final class SourceWork implements TaskThread.Work {
     /** Writes records and their positions, and blocks until both are durable. */
     private AppendedOffsets write(List<Placed> records) throws InterruptedException {
         Map<String, String> positions = positions(records);
-        if (positions.isEmpty()) {
-            return append(records, null);
-        }
-        Transaction transaction = TaskGroup.await(producer.begin());
-        try {
-            Set<PartitionKey> partitions = new LinkedHashSet<>();
-            Partition last = null;
-            for (Placed placed : records) {
-                if (placed.partition != null && !placed.partition.equals(last)) {
-                    partitions.add(PartitionKey.of(placed.partition));
-                    last = placed.partition;
-                }
-            }
-            TaskGroup.await(transaction.enlist(partitions));
-            AppendedOffsets offsets = append(records, transaction);
-            TaskGroup.await(transaction.commit(positions));
-            return offsets;
-        } finally {
-            transaction.abort(); // No effect after a commit.
-        }
-    }
-
-    private AppendedOffsets append(List<Placed> records, @Nullable Transaction transaction)
-            throws InterruptedException {
-        long now = context.plugin().clock().wallMillis();
-        try (var appends = new SourceAppends(transaction, now)) {
+        TaskBackend.Appends target =
+                positions.isEmpty()
+                        ? group.backend().append(true)
+                        : producer.begin(distinctPartitions(records));
+        try (var appends = new SourceAppends(target, context.plugin().clock().wallMillis())) {
             for (Placed placed : records) {
                 if (placed.partition != null && placed.retained != null) {
-                    appends.addRetained(
-                            placed.partition,
-                            placed.record,
-                            placed.retained,
-                            group.services().retained());
+                    appends.addRetained(placed.partition, placed.record, placed.retained);
                 } else if (placed.partition != null) {
                     appends.add(placed.partition, placed.record);
                 }
             }
-            AppendedOffsets offsets = appends.finish();
-            group.countWrites(offsets);
-            return offsets;
+            return appends.finish(positions);
         }
+    }
+
+    private static Set<Partition> distinctPartitions(List<Placed> records) {
+        Set<Partition> partitions = new LinkedHashSet<>();
+        Partition last = null;
+        for (Placed placed : records) {
+            if (placed.partition != null && !placed.partition.equals(last)) {
+                partitions.add(placed.partition);
+                last = placed.partition;
+            }
+        }
+        return partitions;
     }
 }

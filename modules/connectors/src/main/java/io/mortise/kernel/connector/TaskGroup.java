@@ -7,24 +7,24 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metrics.MeteredScope;
-import io.mortise.kernel.position.ChunkStore;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.TaskPlacement;
 import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
@@ -35,16 +35,13 @@ final class TaskGroup implements AutoCloseable {
     private final ConnectorSettings.Checked settings;
     private final PluginContext plugin;
     private final ConnectorServices services;
-    private final BrokerIdentity identity;
+    private final TaskBackend backend;
     private final Supplier<FeatureLevel> featureLevel;
     private final String stateSignature;
     private final int count;
     private final Runnable anew;
     private final MeteredScope metrics;
-    private final ReentrantLock lock = new ReentrantLock();
-
-    /** The epochs by the name of the positions that they fence. Guarded by {@link #lock}. */
-    private final Map<String, Long> epochs = new HashMap<>();
+    private volatile boolean closed;
 
     /**
      * Creates the shared state.
@@ -57,7 +54,7 @@ final class TaskGroup implements AutoCloseable {
             ConnectorSettings.Checked settings,
             PluginContext plugin,
             ConnectorServices services,
-            BrokerIdentity identity,
+            TaskBackend backend,
             Supplier<FeatureLevel> featureLevel,
             Runnable anew) {
         this.definition = definition;
@@ -65,7 +62,7 @@ final class TaskGroup implements AutoCloseable {
         this.settings = settings;
         this.plugin = plugin;
         this.services = services;
-        this.identity = identity;
+        this.backend = backend;
         this.featureLevel = featureLevel;
         this.stateSignature =
                 connector instanceof ProcessorConnector processor
@@ -108,6 +105,21 @@ final class TaskGroup implements AutoCloseable {
 
     ConnectorServices services() {
         return services;
+    }
+
+    TaskBackend backend() {
+        return backend;
+    }
+
+    TaskPlacement placement() {
+        TaskPlacement placement =
+                PluginCall.call(
+                        plugin,
+                        settings.redaction(),
+                        () -> connector.placement(settings.connector()));
+        return placement == TaskPlacement.ANY_NODES && !(connector instanceof SinkConnector)
+                ? TaskPlacement.ONE_NODE
+                : placement;
     }
 
     CopyGuard copyGuard() {
@@ -167,13 +179,6 @@ final class TaskGroup implements AutoCloseable {
         return new TaskCounts(metrics, labels(index));
     }
 
-    /** Counts appended records for the flow of their topics. */
-    void countWrites(AppendedOffsets appended) {
-        appended.forEachBatch(
-                (partition, records) ->
-                        services.writes().add(definition.name(), partition.topic().id(), records));
-    }
-
     /** Registers the lag gauge of a task. */
     void showLag(int index, DoubleSupplier records) {
         metrics.gauge(
@@ -190,7 +195,12 @@ final class TaskGroup implements AutoCloseable {
     /** Removes the metrics after the tasks have stopped. */
     @Override
     public void close() {
+        closed = true;
         metrics.close();
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /**
@@ -199,40 +209,8 @@ final class TaskGroup implements AutoCloseable {
      * @throws RefusedException if earlier tasks cannot be fenced at present
      */
     HostedTaskContext context(int index) throws InterruptedException {
-        String name = definition.name();
-        return new HostedTaskContext(this, index, epoch(name), await(identity.idFor(name)));
-    }
-
-    /** Returns the epoch with which these tasks write the positions of a name. Blocks. */
-    long epoch(String name) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            Long epoch = epochs.get(name);
-            if (epoch == null) {
-                epoch = await(services.positions().begin(definition.tenant(), name));
-                epochs.put(name, epoch);
-            }
-            return epoch;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
-     * Returns the positions from which a source or processor resumes. Blocks until all writes of
-     * the given epoch are committed or aborted.
-     *
-     * @throws RefusedException if the positions are unavailable, or with {@code FENCED_EPOCH} if
-     *     newer tasks exist
-     */
-    Map<String, String> kept(long itsEpoch) throws InterruptedException {
-        return await(
-                services.positions().readSettled(definition.tenant(), definition.name(), itsEpoch));
-    }
-
-    /** Opens the chunks of a processor's large state. */
-    ChunkStore chunks(long itsEpoch) {
-        return services.positions().chunks(definition.tenant(), definition.name(), itsEpoch);
+        return new HostedTaskContext(
+                this, index, backend.epoch(definition.name()), backend.brokerId());
     }
 
     /**
@@ -248,6 +226,27 @@ final class TaskGroup implements AutoCloseable {
             throw failed.getCause() instanceof RefusedException refused
                     ? refused
                     : new IllegalStateException(failed.getCause());
+        }
+    }
+
+    /** An operation that blocks. */
+    interface Blocking<T extends @Nullable Object> {
+        T call() throws InterruptedException;
+    }
+
+    /** Runs an operation on a thread of its own. */
+    <T> CompletableFuture<T> inBackground(Blocking<T> operation) {
+        return CompletableFuture.supplyAsync(
+                () -> unchecked(operation), services.scheduler()::execute);
+    }
+
+    /** Runs an operation, and turns an interrupt into a {@link RefusedException}. */
+    static <T extends @Nullable Object> T unchecked(Blocking<T> operation) {
+        try {
+            return operation.call();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RefusedException(Reason.SHUTTING_DOWN, "interrupted");
         }
     }
 

@@ -16,10 +16,13 @@ import java.util.Map;
  */
 final class TransactionBarrier {
     private final List<SinkReader> readers;
+    private final Runnable sync;
     private final Map<SinkReader, Long> coveredEnds = new HashMap<>();
     private final Map<SinkReader, Long> awaitedEnds = new HashMap<>();
 
-    TransactionBarrier(List<SinkReader> readers) {
+    /** Creates a barrier. See {@link TaskBackend#sync} for {@code sync}. */
+    TransactionBarrier(List<SinkReader> readers, Runnable sync) {
+        this.sync = sync;
         this.readers = readers;
     }
 
@@ -30,6 +33,9 @@ final class TransactionBarrier {
 
     void renew() {
         readers.forEach(it -> coveredEnds.put(it, it.end()));
+        if (readers.size() > 1) {
+            sync.run();
+        }
         readers.forEach(it -> awaitedEnds.put(it, it.partition().highWatermark()));
     }
 

@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
+import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -23,9 +24,11 @@ import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.position.Positions;
+import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.SystemClock;
@@ -38,6 +41,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.Connector;
@@ -93,6 +97,7 @@ final class ConnectorNode implements AutoCloseable {
     private final TopicLogs logs;
     private final Postings postings;
     private final ConnectorServices connectorServices;
+    private final ConnectorStores stores;
     private final SecretReferences secrets =
             new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null);
     private final ShiftedClock clock = new ShiftedClock();
@@ -188,15 +193,20 @@ final class ConnectorNode implements AutoCloseable {
                         topics,
                         services.order(),
                         scheduler,
+                        brokerMetrics,
+                        () -> restoredEpoch,
+                        memory,
+                        new Formats(),
+                        (_, _) -> true);
+        stores =
+                new ConnectorStores(
                         positions,
                         transactions,
-                        brokerMetrics,
-                        restoredEpoch,
-                        memory,
-                        new RetainedRecords(() -> null, scheduler),
-                        (_, _, _) -> {},
-                        (_, _) -> true);
-        runtime = new ConnectorRuntime(metadata, connectorServices, secrets, id -> null);
+                        new RetainedRecords(() -> null, scheduler, clock),
+                        (_, _, _) -> {});
+        runtime =
+                new ConnectorRuntime(
+                        metadata, connectorServices, stores, null, secrets, id -> null);
     }
 
     private LeadershipListener heldBack(LeadershipListener leadership) {
@@ -238,8 +248,11 @@ final class ConnectorNode implements AutoCloseable {
 
     /** Starts a version of the plugin. */
     Registration install(ConnectorProvider provider) {
-        return runtime.register(
-                PLUGIN, provider, new Plugin(clock, scheduler, new Random(2), new TestMetrics()));
+        return runtime.host()
+                .register(
+                        PLUGIN,
+                        provider,
+                        new Plugin(clock, scheduler, new Random(2), new TestMetrics()));
     }
 
     /** Creates the task group of a stored connector, as a cluster at a feature level would. */
@@ -251,9 +264,41 @@ final class ConnectorNode implements AutoCloseable {
                 new ConnectorSettings(secrets).check(connector, definition.settings()),
                 new Plugin(clock, scheduler, new Random(2), new TestMetrics()),
                 connectorServices,
-                new BrokerIdentity(positions, runtime::all),
+                backend(definition),
                 level,
                 () -> {});
+    }
+
+    /** Returns a write that leaves its transaction open. */
+    TaskBackend.Appends appendsIn(@Nullable Transaction transaction) {
+        var appends = new LocalAppends(null, stores.retained(), _ -> {});
+        return new TaskBackend.Appends() {
+            @Override
+            public void add(Partition to, ByteBuf batch, List<Message> retained)
+                    throws InterruptedException {
+                if (transaction != null) {
+                    BatchFormat.makeTransactional(
+                            batch, 0, transaction.producerId(), transaction.epoch());
+                }
+                appends.add(to, batch, retained);
+            }
+
+            @Override
+            public AppendedOffsets finish(Map<String, ? extends @Nullable String> positions)
+                    throws InterruptedException {
+                return appends.finish(positions);
+            }
+
+            @Override
+            public void close() {
+                appends.close();
+            }
+        };
+    }
+
+    TaskBackend backend(ConnectorDefinition definition) {
+        return new LocalBackend(
+                definition, connectorServices, stores, new BrokerIdentity(positions, runtime::all));
     }
 
     /** Leaves only this much memory to processors. */

@@ -98,15 +98,15 @@ class ConversionRuntimeTest {
         assertThatThrownBy(() -> node.connector("c", List.of("t"), Map.of("value.format", "loud")))
                 .hasMessageContaining("value.format: is 'loud'; valid values are bytes");
         FormatProvider provider = () -> List.of(new Loud());
-        Registration formats = node.runtime.register(provider);
+        Registration formats = node.runtime.host().register(provider);
         node.connector("c", List.of("t"), Map.of("value.format", "loud"));
         node.append("t", 0, "!a!");
         awaitArrived("\"a\"");
-        assertThat(node.runtime.namesOf(provider)).containsExactly("c");
+        assertThat(node.runtime.host().namesOf(provider)).containsExactly("c");
         formats.close();
         node.await("c", State.RETRYING);
         node.append("t", 0, "!b!");
-        node.runtime.register(provider);
+        node.runtime.host().register(provider);
         awaitArrived("\"a\"", "\"b\"");
     }
 

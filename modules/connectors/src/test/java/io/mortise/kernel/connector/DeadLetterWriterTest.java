@@ -19,6 +19,7 @@ import io.mortise.spi.testing.FakeScheduler;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,16 @@ final class DeadLetterWriterTest {
     private final FakeScheduler scheduler = new FakeScheduler(new FakeClock());
     private final MemoryTopics topics = new MemoryTopics(scheduler);
     private final MemoryTopics.MemoryTopic dead = topics.add("dead", 1);
+
+    /** Returns a backend that can only append. */
+    private TaskBackend backend() {
+        var retained = new RetainedRecords(() -> null, scheduler, new FakeClock());
+        return (TaskBackend)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {TaskBackend.class},
+                        (_, _, _) -> new LocalAppends(null, retained, _ -> {}));
+    }
 
     /** What {@link DeadLetterWriter#keep} throws, which waits on a thread of its own; or null. */
     private @Nullable Throwable keep() {
@@ -46,7 +57,15 @@ final class DeadLetterWriterTest {
                         false);
         DeadLetterWriter letters =
                 new DeadLetterWriter(
-                        definition, "dead", topics, "t"::equals, 0, "Sink", false, false);
+                        definition,
+                        "dead",
+                        topics,
+                        backend(),
+                        "t"::equals,
+                        0,
+                        "Sink",
+                        false,
+                        false);
         var record = new SinkRecord("t", "t", 0, 7, 1, new byte[] {1}, new byte[] {2}, List.of());
         var kept =
                 CompletableFuture.runAsync(

@@ -187,7 +187,7 @@ class LargeStateTest {
         var level = new AtomicReference<>(FeatureLevel.JOURNAL_GROUPS);
         try (TaskGroup group = node.group("p", processor, level::get);
                 var state = new ProcessorState(group, processor)) {
-            state.load(group.epoch("p"));
+            state.load(group.backend().epoch("p"));
             block(1).forEach(state::set);
             assertThat(state.applyChanges().keySet()).doesNotContain("/chunks");
             block(2).forEach(state::set);
@@ -195,7 +195,7 @@ class LargeStateTest {
             assertThat(node.positions.heapBytes()).isLessThan(1_000);
 
             level.set(FeatureLevel.CHUNKED_STATE);
-            state.load(group.epoch("p"));
+            state.load(group.backend().epoch("p"));
             block(1).forEach(state::set);
             block(2).forEach(state::set);
             assertThat(state.applyChanges()).containsKey("/chunks");

@@ -49,7 +49,7 @@ class PartitionMergeTest {
                             .toList(),
                     order,
                     clock,
-                    false);
+                    null);
 
     private MemoryPartition partition(int index) {
         return topic.partitions().get(index);

@@ -49,9 +49,9 @@ class ProcessorOrderTest {
         Transaction open =
                 done(node.transactions.producer(TenantId.DEFAULT, writer, epoch).begin());
         done(open.enlist(List.of(PartitionKey.of(node.partition("in", index)))));
-        try (var appends = new SourceAppends(open, millis)) {
+        try (var appends = new SourceAppends(node.appendsIn(open), millis)) {
             appends.add(node.partition("in", index), SummingProcessor.record("in", "" + millis));
-            appends.finish();
+            appends.finish(Map.of());
         }
         return open;
     }

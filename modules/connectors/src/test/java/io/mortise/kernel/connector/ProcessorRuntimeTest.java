@@ -301,9 +301,9 @@ class ProcessorRuntimeTest {
         Transaction open =
                 done(node.transactions.producer(TenantId.DEFAULT, "writer", epoch).begin());
         done(open.enlist(List.of(PartitionKey.of(node.partition("in", 0)))));
-        try (var appends = new SourceAppends(open, 1)) {
+        try (var appends = new SourceAppends(node.appendsIn(open), 1)) {
             appends.add(node.partition("in", 0), record("in", "1"));
-            appends.finish();
+            appends.finish(Map.of());
         }
         node.append("in", 0, "2", "3");
         create(Map.of("signature", "a", "batch.max.records", "1"));

@@ -337,11 +337,11 @@ class ProcessorTablesTest {
 
     private void write(@Nullable Transaction transaction, int partition, SourceRecord... rows)
             throws InterruptedException {
-        try (var appends = new SourceAppends(transaction, ++timestampMillis)) {
+        try (var appends = new SourceAppends(node.appendsIn(transaction), ++timestampMillis)) {
             for (SourceRecord row : rows) {
                 appends.add(node.partition("devices", partition), row);
             }
-            appends.finish();
+            appends.finish(Map.of());
         }
     }
 }

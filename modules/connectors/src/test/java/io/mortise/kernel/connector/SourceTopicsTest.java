@@ -4,6 +4,7 @@ package io.mortise.kernel.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.Await;
@@ -20,7 +21,20 @@ class SourceTopicsTest {
     @Test
     void waitsForATopicThatSomebodyElseHasJustMade() throws Exception {
         try (var node = new ConnectorNode()) {
-            var topics = new SourceTopics(node.topics, TenantId.DEFAULT, List.of(), _ -> Map.of());
+            var topics =
+                    new SourceTopics(
+                            node.topics,
+                            node.backend(
+                                    new ConnectorDefinition(
+                                            "c",
+                                            TenantId.DEFAULT,
+                                            "p",
+                                            List.of(),
+                                            Map.of(),
+                                            false)),
+                            TenantId.DEFAULT,
+                            List.of(),
+                            _ -> Map.of());
             SourceRecord record = new CountingSystem().record("t", 0, 0, "first");
             var placed = new FutureTask<>(() -> topics.place(record));
 

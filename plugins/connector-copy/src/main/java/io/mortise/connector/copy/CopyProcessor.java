@@ -11,6 +11,7 @@ import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.util.List;
 
@@ -61,5 +62,10 @@ final class CopyProcessor implements ProcessorConnector {
                                 null));
             }
         };
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

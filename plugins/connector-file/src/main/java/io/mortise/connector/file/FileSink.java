@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,5 +109,10 @@ final class FileSink implements SinkConnector {
     @Override
     public RetainedClear retainedClear(Settings settings) {
         return settings.text("format").equals("text") ? RetainedClear.DELIVER : RetainedClear.SKIP;
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ACTIVE_NODE;
     }
 }

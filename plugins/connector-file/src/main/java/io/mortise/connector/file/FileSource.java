@@ -12,6 +12,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -127,5 +128,10 @@ final class FileSource implements SourceConnector {
     @Override
     public SourceTask task(TaskContext context) {
         return new FileSourceTask(context, files(context));
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ACTIVE_NODE;
     }
 }

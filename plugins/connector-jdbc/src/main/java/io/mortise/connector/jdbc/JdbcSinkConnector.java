@@ -16,6 +16,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.util.List;
 
@@ -97,5 +98,15 @@ final class JdbcSinkConnector implements SinkConnector {
     public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records)
             throws RetriableException {
         return RowPreviews.of(drivers, context, records);
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
+    }
+
+    @Override
+    public void requireLibraries(Settings settings) {
+        SinkSettings.of(settings).connection().requireDriver(drivers);
     }
 }

@@ -65,4 +65,9 @@ final class JdbcSourceConnector implements SourceConnector {
     public SourceTask task(TaskContext context) {
         return new JdbcSourceTask(drivers, context);
     }
+
+    @Override
+    public void requireLibraries(Settings settings) {
+        SourceSettings.of(settings).connection().requireDriver(drivers);
+    }
 }

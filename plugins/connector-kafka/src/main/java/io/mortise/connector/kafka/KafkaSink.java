@@ -9,6 +9,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -130,5 +131,10 @@ final class KafkaSink implements SinkConnector {
     @Override
     public SinkTask task(TaskContext context) {
         return new KafkaSinkTask(context);
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

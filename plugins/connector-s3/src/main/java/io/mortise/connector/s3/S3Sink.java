@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -143,5 +144,10 @@ final class S3Sink implements SinkConnector {
                 format.equals("envelope")
                         || (format.equals("parquet") && !settings.has(ParquetFormat.COLUMNS));
         return takesAnyValue ? RetainedClear.DELIVER : RetainedClear.SKIP;
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

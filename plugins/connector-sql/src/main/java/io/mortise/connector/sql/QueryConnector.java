@@ -8,6 +8,7 @@ import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -128,5 +129,10 @@ final class QueryConnector implements ProcessorConnector {
     @Override
     public SinkTask task(TaskContext context) {
         return new QueryTask(context, context.plugin().clock());
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

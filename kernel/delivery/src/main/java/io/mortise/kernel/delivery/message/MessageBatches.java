@@ -3,11 +3,20 @@
 
 package io.mortise.kernel.delivery.message;
 
+import static java.util.Comparator.comparingLong;
+
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.AbortedTransaction;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
 
 /**
  * Determines which batches contain messages, as opposed to transaction markers or aborted records.
@@ -24,6 +33,9 @@ public final class MessageBatches {
     /** The offset from which the current read contains no aborted transaction. */
     private long cleanFrom;
 
+    /** The base offsets of the read's aborted batches, or null if the partition knows them. */
+    private @Nullable Set<Long> abortedBatches;
+
     /** Creates a classifier for the batches of {@code partition}. */
     public MessageBatches(Partition partition) {
         this.partition = partition;
@@ -38,6 +50,35 @@ public final class MessageBatches {
     public void begin(FetchedBatches read) {
         end = read.nextOffset();
         cleanFrom = Long.MAX_VALUE;
+        List<AbortedTransaction> listed = read.abortedTransactions();
+        abortedBatches = listed == null ? null : abortedBatches(read, listed);
+    }
+
+    /** A transaction lasts from its first offset to the next marker of its producer. */
+    private static Set<Long> abortedBatches(FetchedBatches read, List<AbortedTransaction> listed) {
+        if (listed.isEmpty()) {
+            return Set.of();
+        }
+        var later = new PriorityQueue<>(comparingLong(AbortedTransaction::firstOffset));
+        later.addAll(listed);
+        Set<Long> producers = new HashSet<>();
+        Set<Long> batches = new HashSet<>();
+        for (FetchedBatches.Part part : read.parts()) {
+            ByteBuf bytes = ((FetchedBatches.Memory) part).bytes();
+            int at = bytes.readerIndex();
+            for (; at < bytes.writerIndex(); at += BatchFormat.sizeBytes(bytes, at)) {
+                long next = BatchFormat.nextOffset(bytes, at);
+                while (!later.isEmpty() && later.element().firstOffset() < next) {
+                    producers.add(later.remove().producerId());
+                }
+                if (BatchFormat.control(bytes, at)) {
+                    producers.remove(BatchFormat.producerId(bytes, at));
+                } else if (producers.contains(BatchFormat.producerId(bytes, at))) {
+                    batches.add(BatchFormat.baseOffset(bytes, at));
+                }
+            }
+        }
+        return batches;
     }
 
     /** Returns true if the batch at {@code index} contains messages. */
@@ -48,6 +89,9 @@ public final class MessageBatches {
 
     private boolean committed(ByteBuf bytes, int index) {
         long base = BatchFormat.baseOffset(bytes, index);
+        if (abortedBatches != null) {
+            return !abortedBatches.contains(base);
+        }
         if (base < cleanFrom && partition.abortedTransactions(base, end).isEmpty()) {
             cleanFrom = base;
         }

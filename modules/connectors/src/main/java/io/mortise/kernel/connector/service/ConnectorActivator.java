@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.service;
 
-import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.ConnectorHost;
 import io.mortise.kernel.node.HostedContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
@@ -24,13 +24,13 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
     private final Class<P> service;
     private final Offering<P> offering;
     private final PluginEnvironment environment;
-    private final ConnectorRuntime connectors;
+    private final ConnectorHost connectors;
 
     private ConnectorActivator(
             Class<P> service,
             Offering<P> offering,
             PluginEnvironment environment,
-            ConnectorRuntime connectors) {
+            ConnectorHost connectors) {
         this.service = service;
         this.offering = offering;
         this.environment = environment;
@@ -43,7 +43,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
      * @param data the data directory, below which each plugin has a directory of its own
      */
     static ConnectorActivator<ConnectorProvider> connectors(
-            PluginEnvironment environment, ConnectorRuntime connectors, Path data) {
+            PluginEnvironment environment, ConnectorHost connectors, Path data) {
         return new ConnectorActivator<>(
                 ConnectorProvider.class,
                 (pluginId, provider, context) -> {
@@ -61,7 +61,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
     /** Returns the activator for sink plugins that were written against the SPI of 0.3. */
     @SuppressWarnings("deprecation") // Plugins of earlier releases implement this interface.
     static ConnectorActivator<SinkConnectorProvider> earlierSinks(
-            PluginEnvironment environment, ConnectorRuntime connectors) {
+            PluginEnvironment environment, ConnectorHost connectors) {
         return new ConnectorActivator<>(
                 SinkConnectorProvider.class, connectors::register, environment, connectors);
     }

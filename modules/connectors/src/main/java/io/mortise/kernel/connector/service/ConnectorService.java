@@ -4,18 +4,27 @@ package io.mortise.kernel.connector.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.config.ConnectorsConfig;
+import io.mortise.kernel.connector.ConnectorHost;
+import io.mortise.kernel.connector.ConnectorPool;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
+import io.mortise.kernel.connector.ConnectorStores;
 import io.mortise.kernel.connector.ProcessorMemory;
 import io.mortise.kernel.connector.RetainedRecords;
 import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.connector.SinkMigration;
+import io.mortise.kernel.connector.TaskNode;
+import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.SecretReferences;
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
+import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.LoadService;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.NodeService;
@@ -24,15 +33,20 @@ import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.security.CopyFreeTopics;
+import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Registration;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
-/** Runs the connectors of the active node. */
+/**
+ * Runs connectors on the active node, and their tasks on nodes with the role {@code connectors}.
+ */
 public final class ConnectorService implements NodeService {
     private static final AlarmKind SOURCE_INCOMPLETE =
             new AlarmKind(
@@ -41,7 +55,11 @@ public final class ConnectorService implements NodeService {
                     "the topics of a connector may differ from its source");
     private static final AlarmKind CONNECTOR_UNASSIGNED =
             new AlarmKind(120, "connector-unassigned", "the plugin of a connector is not running");
+    private static final AlarmKind CONNECTOR_WAITING =
+            new AlarmKind(125, "connector-waiting", "no node of the pool can run a connector");
 
+    private volatile @Nullable ConnectorPool pool;
+    private @Nullable TaskNode taskNode;
     private @Nullable ConnectorRuntime runtime;
     private Registration expectation = () -> {};
 
@@ -52,7 +70,7 @@ public final class ConnectorService implements NodeService {
 
     @Override
     public List<AlarmKind> alarmKinds() {
-        return List.of(SOURCE_INCOMPLETE, CONNECTOR_UNASSIGNED);
+        return List.of(SOURCE_INCOMPLETE, CONNECTOR_UNASSIGNED, CONNECTOR_WAITING);
     }
 
     @Override
@@ -67,41 +85,43 @@ public final class ConnectorService implements NodeService {
         Metadata metadata = environment.metadata();
         PendingMigration.run(core.files(), () -> SinkMigration.run(metadata));
         LoadService load = core.services().find(LoadService.class);
-        var services =
-                new ConnectorServices(
-                        node.topics(),
-                        node.delivery().order(),
-                        environment.scheduler(),
+        ConnectorServices services =
+                services(core, node.topics(), node.delivery(), node.positions()::heapBytes);
+        var stores =
+                new ConnectorStores(
                         node.positions(),
                         node.transactions(),
-                        environment.metrics(),
-                        RestoreMark.read(metadata.image()),
-                        new ProcessorMemory(
-                                ProcessorMemory.shareOf(core.memory().stateLimitBytes()),
-                                node.positions()::heapBytes,
-                                core.memory()::admit),
                         new RetainedRecords(
                                 () ->
                                         node.recovered().getAsBoolean()
                                                 ? node.sessions().copies()
                                                 : null,
-                                environment.scheduler()),
-                        load == null ? (_, _, _) -> {} : load::countWrites,
-                        new CopyFreeTopics(metadata)::contains);
-        var secrets =
-                new SecretReferences(
-                        new ConfinedFiles(node.secretDirectories()),
-                        core.config().connectors().secretVariables(),
-                        System::getenv);
+                                environment.scheduler(),
+                                environment.clock()),
+                        load == null ? (_, _, _) -> {} : load::countWrites);
+        if (node.cluster() != null) {
+            pool =
+                    core.closings()
+                            .add(
+                                    new ConnectorPool(
+                                            metadata, environment.scheduler(), environment.clock()),
+                                    ConnectorPool::close);
+        }
         var connectors =
                 core.closings()
                         .add(
                                 new ConnectorRuntime(
-                                        metadata, services, secrets, core.plugins()::absence),
+                                        metadata,
+                                        services,
+                                        stores,
+                                        pool,
+                                        secrets(core, node.secretDirectories()),
+                                        core.plugins()::absence),
                                 ConnectorRuntime::close);
         runtime = connectors;
         ConnectorRoutes.add(node.admin(), connectors, node.cluster());
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
+        PoolRoutes.add(node.admin(), pool);
         FormatRoutes.add(node.admin(), services.formats(), environment.random());
         node.readers()
                 .add(new ConnectorReaders(connectors, new SinkLags(connectors, node.positions())));
@@ -111,12 +131,72 @@ public final class ConnectorService implements NodeService {
                 .add(
                         CONNECTOR_UNASSIGNED,
                         () -> connectors.unassigned().stream().map(ConnectorService::unassigned));
+        core.alarms().add(CONNECTOR_WAITING, () -> connectors.waiting().stream());
+        registerActivators(core, connectors.host());
+    }
+
+    private static ConnectorServices services(
+            NodeCore core,
+            BrokerTopics topics,
+            DeliveryServices delivery,
+            @Nullable LongSupplier storedBytes) {
+        PluginEnvironment environment = core.environment();
+        return new ConnectorServices(
+                topics,
+                delivery.order(),
+                environment.scheduler(),
+                environment.metrics(),
+                () -> RestoreMark.read(environment.metadata().image()),
+                new ProcessorMemory(
+                        ProcessorMemory.shareOf(core.memory().stateLimitBytes()),
+                        storedBytes,
+                        core.memory()::admit),
+                new Formats(),
+                new CopyFreeTopics(environment.metadata())::contains);
+    }
+
+    private static SecretReferences secrets(NodeCore core, List<Path> directories) {
+        return new SecretReferences(
+                new ConfinedFiles(directories),
+                core.config().connectors().secretVariables(),
+                System::getenv);
+    }
+
+    private static void registerActivators(NodeCore core, ConnectorHost host) {
+        PluginEnvironment environment = core.environment();
         core.plugins()
-                .register(
-                        ConnectorActivator.connectors(
-                                environment, connectors, core.files().root()));
-        core.plugins().register(ConnectorActivator.earlierSinks(environment, connectors));
-        core.plugins().register(new FormatActivator(connectors));
+                .register(ConnectorActivator.connectors(environment, host, core.files().root()));
+        core.plugins().register(ConnectorActivator.earlierSinks(environment, host));
+        core.plugins().register(new FormatActivator(host));
+    }
+
+    @Override
+    public void serve(int nodeId, NodeStream stream, Runnable flush) {
+        requireNonNull(pool).serve(nodeId, stream, flush);
+    }
+
+    @Override
+    public void openBrokerNode(BrokerNode node) {
+        NodeCore core = node.core();
+        if (core.config().connectors().role() == ConnectorsConfig.Role.NONE) {
+            return;
+        }
+        var opened =
+                new TaskNode(
+                        core.environment().metadata(),
+                        services(core, node.topics(), node.delivery(), null),
+                        secrets(core, node.secretDirectories()),
+                        core.plugins()::absence,
+                        node.serving());
+        taskNode = core.closings().add(opened, TaskNode::close);
+        registerActivators(core, opened.host());
+    }
+
+    @Override
+    public void connected(NodeStream stream) {
+        if (taskNode != null) {
+            taskNode.connected(stream);
+        }
     }
 
     @Override

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.service;
 
-import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.ConnectorHost;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.spi.Registration;
@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts record format plugins and makes their formats available to all connectors. */
 final class FormatActivator implements PluginActivator<FormatProvider> {
-    private final ConnectorRuntime connectors;
+    private final ConnectorHost connectors;
     private final Map<String, FormatProvider> active = new ConcurrentHashMap<>();
 
-    FormatActivator(ConnectorRuntime connectors) {
+    FormatActivator(ConnectorHost connectors) {
         this.connectors = connectors;
     }
 

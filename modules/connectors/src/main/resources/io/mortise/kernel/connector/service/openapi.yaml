@@ -259,6 +259,34 @@ paths:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /connector-pool:
+    get:
+      operationId: getConnectorPool
+      tags: [connectors]
+      summary: Show the nodes with the role `connectors`, and their tasks
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPool'}
+        default: {$ref: '#/components/responses/Refused'}
+    put:
+      operationId: updateConnectorPool
+      tags: [connectors]
+      summary: Set whether the active node runs the tasks that no node of the pool can run
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [fallBack], properties: {fallBack: {type: boolean}}, additionalProperties: false}
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPool'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: removeConnectorPool
+      tags: [connectors]
+      summary: Remove a pool without nodes, which returns all tasks to the active node
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPool'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /formats/{name}/decode:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
@@ -338,6 +366,25 @@ components:
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
   responses:
     Connector: {description: The connector, content: {application/json: {schema: {$ref: '#/components/schemas/Connector'}}}}
+    ConnectorPool:
+      description: The connector pool
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [exists, fallBack, nodes, waiting]
+            properties:
+              exists: {type: boolean, description: "True from the start of the first node with the role, until the pool is removed"}
+              fallBack: {type: boolean}
+              nodes:
+                type: array
+                items:
+                  type: object
+                  required: [id, tasks]
+                  properties:
+                    id: {type: integer}
+                    tasks: {type: object, additionalProperties: {type: integer}, description: The number of tasks by connector}
+              waiting: {type: array, items: {type: string}, description: "The connectors that no node can run, with the reasons"}
     ConnectorPositions:
       description: The connector's positions, by partition
       content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorPositions'}}}
@@ -388,7 +435,11 @@ components:
                   items:
                     allOf:
                       - {$ref: '#/components/schemas/ConnectorState'}
-                      - {type: object, required: [task], properties: {task: {type: integer}}}
+                      - type: object
+                        required: [task]
+                        properties:
+                          task: {type: integer}
+                          node: {type: [integer, 'null'], description: The node of the connector pool that runs the task; null for the active node}
     NewConnector:
       type: object
       required: [name, plugin]

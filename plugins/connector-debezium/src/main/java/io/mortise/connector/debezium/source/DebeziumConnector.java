@@ -76,4 +76,9 @@ public final class DebeziumConnector implements SourceConnector {
     public SourceTask task(TaskContext context) {
         return new DebeziumTask(database, drivers, context);
     }
+
+    @Override
+    public void requireLibraries(Settings settings) {
+        var _ = drivers.loader(database);
+    }
 }

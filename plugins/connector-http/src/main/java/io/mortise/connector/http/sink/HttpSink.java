@@ -12,6 +12,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 import io.mortise.spi.connector.TrustedCertificates;
 
 import java.net.URI;
@@ -131,5 +132,10 @@ public final class HttpSink implements SinkConnector {
                         && !settings.text("content.type").contains("json")
                 ? RetainedClear.DELIVER
                 : RetainedClear.SKIP;
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

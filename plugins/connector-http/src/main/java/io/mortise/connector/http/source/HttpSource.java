@@ -10,6 +10,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -100,5 +101,10 @@ public final class HttpSource implements SourceConnector {
     @Override
     public SourceTask task(TaskContext context) {
         return new HttpSourceTask(context);
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ACTIVE_NODE;
     }
 }

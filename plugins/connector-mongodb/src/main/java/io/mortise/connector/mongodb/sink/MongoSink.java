@@ -19,6 +19,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.util.List;
 
@@ -99,5 +100,10 @@ public final class MongoSink implements SinkConnector {
                 .map(new DocumentMapper(context, TimestampType.DATE)::map)
                 .map(WritePreviews::of)
                 .toList();
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

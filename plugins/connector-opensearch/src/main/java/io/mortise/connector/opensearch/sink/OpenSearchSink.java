@@ -14,6 +14,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import java.util.List;
 
@@ -88,5 +89,10 @@ public final class OpenSearchSink implements SinkConnector {
     @Override
     public boolean replacesRows(Settings settings) {
         return SinkSettings.byKey(settings);
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

@@ -14,6 +14,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 
 import redis.clients.jedis.Protocol.Command;
 
@@ -90,5 +91,10 @@ public final class RedisSink implements SinkConnector {
     public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records) {
         var mapper = new RecordMapper(context.settings());
         return records.stream().map(record -> mapper.map(record).preview()).toList();
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

@@ -1,0 +1,227 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.connector.jdbc.PostgresServer;
+
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Where the tasks of connectors run, as nodes with the role {@code connectors} come and go. */
+@Tag("system")
+@Tag("cluster")
+@Tag("no-rerun")
+class ConnectorPoolTest {
+    private static final List<Integer> ON_ACTIVE_NODE = List.of(-1);
+
+    @TempDir private Path folder;
+    @AutoClose private PostgresServer postgres;
+    @AutoClose private ClusterProcesses cluster;
+    private PooledConnectors pool;
+    private int produced;
+
+    @BeforeEach
+    void start() throws Exception {
+        postgres = new PostgresServer();
+        postgres.execute("CREATE TABLE orders (id INT)");
+        cluster = new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 4000").start();
+        pool = new PooledConnectors(cluster);
+        cluster.awaitInSync();
+        pool.run("topic", "create", "orders", "--partitions", "4");
+    }
+
+    private void createSink(String... settings) throws InterruptedException {
+        pool.create(
+                "sink",
+                "connector-jdbc",
+                "orders",
+                Stream.concat(
+                                Stream.of(
+                                        "connection.url=" + postgres.url(),
+                                        "connection.user=" + postgres.user(),
+                                        "insert.mode=insert"),
+                                Stream.of(settings))
+                        .toArray(String[]::new));
+    }
+
+    private int addNode() throws Exception {
+        int index = cluster.addBrokerNode();
+        pool.dedicate(index);
+        cluster.start();
+        return index;
+    }
+
+    private KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.node(0).bootstrap(), "transactional.id", "t"),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    /** Writes an aborted and a committed transaction, and waits for the rows of the second. */
+    private void assertNewRowsArriveOnce() throws Exception {
+        try (var producer = producer()) {
+            producer.initTransactions();
+            for (boolean commit : List.of(false, true)) {
+                producer.beginTransaction();
+                for (int i = 0; i < 40; i++) {
+                    String row = "{\"id\": %d}".formatted(commit ? produced++ : -1);
+                    var _ = producer.send(new ProducerRecord<>("orders", i % 4, null, row));
+                }
+                producer.flush();
+                if (commit) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+        cluster.await("the rows", () -> rows().size() >= produced);
+        assertThat(rows())
+                .isEqualTo(IntStream.range(0, produced).mapToObj("%d"::formatted).toList());
+    }
+
+    private List<String> rows() {
+        try {
+            return postgres.rows("SELECT id FROM orders ORDER BY id");
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void awaitNodes(String connector, Predicate<List<Integer>> test) throws Exception {
+        cluster.await("the nodes of " + connector, () -> test.test(pool.nodes(connector)));
+    }
+
+    @Test
+    void theTasksOfASinkSpreadOverTheNodesAndWaitWithoutThem() throws Exception {
+        createSink("tasks.max=4");
+        pool.create("file", "connector-file", "orders", "type=sink", "path=out");
+        assertNewRowsArriveOnce();
+        assertThat(pool.run("connector", "pool")).contains("there is no connector pool");
+
+        int first = addNode();
+        awaitNodes("sink", Collections.nCopies(4, pool.idOf(first))::equals);
+        assertNewRowsArriveOnce();
+        int second = addNode();
+        awaitNodes("sink", it -> Collections.frequency(it, pool.idOf(second)) == 2);
+        assertNewRowsArriveOnce();
+        assertThat(pool.nodes("file")).isEqualTo(ON_ACTIVE_NODE);
+        assertThat(pool.run("connector", "status", "sink")).containsPattern("3 +100[01] +RUNNING");
+        assertThatThrownBy(() -> pool.run("connector", "pool", "--remove"))
+                .hasMessageContaining("First stop them");
+
+        cluster.kill(first);
+        assertNewRowsArriveOnce();
+        cluster.stop(second);
+        pool.awaitStatus("sink", "no node with the role 'connectors' is connected");
+        cluster.stop(cluster.awaitActive());
+        cluster.restart(IntStream.range(0, 3).filter(it -> !cluster.node(it).isAlive()).sum());
+        pool.awaitStatus("sink", "no node with the role 'connectors' is connected");
+        cluster.await("the alarm", () -> statusOfCluster().contains("connector-waiting"));
+
+        pool.run("connector", "pool", "--fall-back", "true");
+        awaitNodes("sink", Collections.nCopies(4, -1)::equals);
+        cluster.awaitInSync();
+        assertNewRowsArriveOnce();
+        pool.run("connector", "pool", "--fall-back", "false");
+        pool.awaitStatus("sink", "UNASSIGNED");
+        pool.run("connector", "pool", "--remove");
+        assertNewRowsArriveOnce();
+    }
+
+    private String statusOfCluster() throws InterruptedException {
+        try {
+            return pool.run("status");
+        } catch (UncheckedIOException withAlarm) {
+            return withAlarm.toString();
+        }
+    }
+
+    @Test
+    void aNodeGetsOnlyWhatItCanRunAndANewOneMovesNothingElse() throws Exception {
+        for (int id = 0; id < cluster.size(); id++) {
+            writeSecret(id);
+        }
+        int first = addNode();
+        createSink(
+                "connection.password=${file:password}",
+                "errors.tolerance=all",
+                "errors.deadletterqueue.topic.name=dead");
+        pool.awaitStatus("sink", "node " + pool.idOf(first) + " cannot run it");
+        assertThat(pool.status("sink").path("lastError").asText()).contains("connection.password");
+
+        writeSecret(first);
+        assertNewRowsArriveOnce();
+        pool.run("publish", "orders", "not JSON");
+        pool.awaitStatus("sink", "\"rejected\":1");
+        assertThat(pool.run("consume", "dead", "--from-beginning", "--max-messages", "1"))
+                .contains("not JSON");
+        pool.run("connector", "replay", "sink");
+        pool.awaitStatus("sink", "\"rejected\":2");
+
+        pool.create("copy", "connector-copy", "orders", "output.topic=copies");
+        awaitNodes("copy", List.of(pool.idOf(first))::equals);
+        int second = addNode();
+        awaitNodes("copy", List.of(pool.idOf(second))::equals);
+        assertThat(pool.status("sink").path("rejected").asInt()).as("not restarted").isEqualTo(2);
+    }
+
+    @Test
+    void aLargeStateMovesWithItsQuery() throws Exception {
+        int first = addNode();
+        pool.create(
+                "changes",
+                "connector-sql",
+                "orders",
+                "output.topic=changes",
+                "sql=SELECT key FROM input WHERE changed(payload.text)");
+        String text = "{\"text\": \"" + "é".repeat(100) + "\"}";
+        produceKeys(20_000, text);
+        pool.awaitStatus("changes", "\"emitted_records\":20000");
+        int second = addNode();
+
+        cluster.kill(first);
+        produceKeys(20_001, text);
+
+        awaitNodes("changes", List.of(pool.idOf(second))::equals);
+        pool.awaitStatus("changes", "\"written\":20001");
+        assertThat(pool.status("changes").at("/counters/emitted_records").asInt()).isEqualTo(1);
+    }
+
+    private void produceKeys(int count, String value) {
+        try (var producer = producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int key = 0; key < count; key++) {
+                var _ = producer.send(new ProducerRecord<>("orders", "device-" + key, value));
+            }
+            producer.commitTransaction();
+        }
+    }
+
+    private void writeSecret(int index) throws IOException {
+        Path secrets = cluster.node(index).data().resolveSibling("conf/secrets");
+        Files.writeString(Files.createDirectories(secrets).resolve("password"), "secret");
+    }
+}

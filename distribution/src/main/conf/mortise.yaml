@@ -14,8 +14,8 @@
 # The id of this node in its cluster. It cannot be changed once the node has data.
 # nodeId: 0
 
-# The roles of this node. All three, only broker (see docs/broker-nodes.md), or only journal (see
-# docs/administration/journal-groups.md).
+# The roles of this node. All three; broker (see docs/broker-nodes.md), connectors (see
+# docs/connectors/nodes.md) or both; or only journal (see docs/administration/journal-groups.md).
 # roles: [meta, journal, broker]
 
 # The number of threads that serve the connections of each protocol plugin. The default is 2, or 1 on a single core.

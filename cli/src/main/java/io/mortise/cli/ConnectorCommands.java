@@ -247,7 +247,7 @@ final class ConnectorCommands {
                         Stream.of("task", "node", "state", "written", "rejected", "lastError")
                                 .filter(it -> inPool || !it.equals("node"))
                                 .map(it -> text(task, it))
-                                .toArray(String[]::new));
+                                .toArray());
             }
             table.print(out());
         }

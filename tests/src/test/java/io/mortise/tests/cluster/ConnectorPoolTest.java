@@ -6,7 +6,11 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
 import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.spi.testing.Await;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -17,9 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -207,6 +213,48 @@ class ConnectorPoolTest {
         awaitNodes("changes", List.of(pool.idOf(second))::equals);
         pool.awaitStatus("changes", "\"written\":20001");
         assertThat(pool.status("changes").at("/counters/emitted_records").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void aFullHeapEndsOnlyTheNodeOfItsTask() throws Exception {
+        int small = cluster.addBrokerNode();
+        pool.dedicate(small);
+        cluster.node(small).under("env", "MORTISE_JAVA_OPTS=-Xmx80m");
+        int active = cluster.start().awaitInSync();
+        createSink();
+        assertNewRowsArriveOnce();
+        var device =
+                Mqtt5Client.builder().serverPort(cluster.node(active).mqttPort()).buildBlocking();
+        device.connect();
+        String row = "{\"id\": %d" + " ".repeat(500_000) + "}";
+
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.of(
+                                "bootstrap.servers", cluster.node(active).bootstrap(),
+                                "compression.type", "gzip",
+                                "batch.size", 70_000_000,
+                                "buffer.memory", 70_000_000,
+                                "max.request.size", 70_000_000,
+                                "linger.ms", 60_000),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            for (int i = 0; i < 120; i++) {
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>("orders", 0, null, row.formatted(produced++)));
+            }
+        }
+
+        Await.until("the end of the node", () -> !cluster.node(small).isAlive());
+        assertThat(cluster.node(small).log()).contains("OutOfMemoryError");
+        cluster.kill(small);
+        pool.awaitStatus("sink", "no node with the role 'connectors' is connected");
+        device.publishWith().topic("alive").qos(MqttQos.AT_LEAST_ONCE).send();
+        device.disconnect();
+        assertThat(cluster.node(active).log()).containsOnlyOnce(" is active in term ");
+        addNode();
+        assertNewRowsArriveOnce();
     }
 
     private void produceKeys(int count, String value) {

@@ -154,7 +154,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             this.listeners = core.listeners();
             this.plugins = core.plugins();
             NodeParts.limitClients(listeners, memory, environment, closings);
-            plugins.shareWith(new BrokerNodeBundles(link));
+            plugins.shareWith(new BrokerNodeBundles(link, runsConnectors()));
             BrokerSecurity security = NodeParts.security(options, core, closings);
             security.syncLoginsWith(
                     (executor, login) -> uplink.sync(() -> executor.execute(login)));
@@ -291,6 +291,10 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                 servesClients() ? listeners.endpoints() : List.of());
     }
 
+    private boolean runsConnectors() {
+        return core.config().connectors().role() != ConnectorsConfig.Role.NONE;
+    }
+
     private boolean servesClients() {
         return core.config().connectors().role() != ConnectorsConfig.Role.DEDICATED;
     }
@@ -343,7 +347,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         if (servesClients()) {
             serveClients(ofCluster);
         }
-        if (core.config().connectors().role() != ConnectorsConfig.Role.NONE) {
+        if (runsConnectors()) {
             plugins.followDesiredStates(CONNECTORS);
         }
         if (!serving) {

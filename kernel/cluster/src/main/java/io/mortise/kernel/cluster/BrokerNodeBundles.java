@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The members as the plugin host of a broker node needs them: it only fetches their jars. */
-public record BrokerNodeBundles(ActiveNodeLink link) implements BundlePeers {
+public record BrokerNodeBundles(ActiveNodeLink link, boolean runsConnectors)
+        implements BundlePeers {
     @Override
     public void requireSupport() {
         throw new RefusedException(
@@ -73,6 +74,7 @@ public record BrokerNodeBundles(ActiveNodeLink link) implements BundlePeers {
     @Override
     public boolean runs(String kind) {
         return Stream.of(PluginKind.AUTH, PluginKind.TRACING, PluginKind.PROTOCOL, PluginKind.ADMIN)
-                .anyMatch(it -> it.text().equals(kind));
+                        .anyMatch(it -> it.text().equals(kind))
+                || (runsConnectors && PluginKind.CONNECTOR.text().equals(kind));
     }
 }

@@ -29,6 +29,10 @@ public record ConnectorsConfig(
         secretVariables = List.copyOf(secretVariables);
     }
 
+    public ConnectorsConfig(List<String> secretDirectories, List<String> secretVariables) {
+        this(secretDirectories, secretVariables, Role.NONE);
+    }
+
     static ConnectorsConfig read(Section section, Role role) throws ConfigException {
         List<String> directories = HomePath.list(section, "secretDirectories");
         List<String> variables = section.list("secretVariables", VARIABLES);

@@ -75,7 +75,6 @@ public record PartitionSettings(
      * Returns the payload limit for batches built by the broker. Protocols have their own limits,
      * so the topic's limit applies only if it was configured explicitly.
      */
-    /** Returns the size of the largest value that a topic accepts. */
     public static int maxPayloadBytes(Topic topic) {
         boolean chosen =
                 topic instanceof GenerationalTopic it

@@ -14,6 +14,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TaskPlacement;
 import io.mortise.spi.connector.TrustedCertificates;
 
 import java.net.URI;
@@ -132,5 +133,10 @@ abstract class DatabaseSink implements SinkConnector {
                             }
                         });
         return URI.create(settings.text("url").replaceFirst("/$", "") + path + query);
+    }
+
+    @Override
+    public TaskPlacement placement(Settings settings) {
+        return TaskPlacement.ANY_NODES;
     }
 }

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.kernel.connector.ConnectorStatus.TaskStatus;
+import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.position.Chunks;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
@@ -17,6 +18,7 @@ import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -109,6 +111,8 @@ final class Assignment {
             case TaskMessage.CreateTopic it -> synced(group.inBackground(() -> create(it)));
             case TaskMessage.AddBatch it -> now(() -> writes.add(it, data));
             case TaskMessage.Commit it -> writes.commit(it).thenApply(TaskFrame::answer);
+            case TaskMessage.AppendJournal it -> group.inBackground(() -> append(it.name(), data));
+            case TaskMessage.ReadJournal it -> group.inBackground(() -> readJournal(it));
             case TaskMessage.Discard it -> now(() -> writes.discard(it.write()));
             case TaskMessage.CloseProducer it -> now(() -> writes.closeProducer(it.producer()));
             default -> throw new IllegalArgumentException("not a request of a task: " + request);
@@ -137,9 +141,22 @@ final class Assignment {
 
     private boolean create(TaskMessage.CreateTopic it) throws InterruptedException {
         TenantId tenant = group.definition().tenant();
-        var spec = new TopicSpec(tenant, it.name(), it.partitions(), it.configs(), it.internal());
+        var spec = new TopicSpec(tenant, it.name(), it.partitions(), it.configs(), false);
         var _ = backend.createTopic(spec, it.creation());
         return true;
+    }
+
+    private TaskFrame append(String journal, ByteBuf entry) {
+        ConnectorJournal.open(group, journal).append(ByteBufUtil.getBytes(entry));
+        return DONE;
+    }
+
+    private TaskFrame readJournal(TaskMessage.ReadJournal request) {
+        ByteBuf entries = Unpooled.buffer();
+        long next =
+                ConnectorJournal.open(group, request.name())
+                        .readPage(request.offset(), it -> Wire.putBytes(entries, it));
+        return TaskFrame.of(0, next, entries);
     }
 
     private void openChunks(long epoch) {

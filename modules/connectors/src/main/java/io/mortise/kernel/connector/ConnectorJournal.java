@@ -29,13 +29,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * A named journal of a connector. All journals of a connector share one internal topic with one
  * partition, in which the journal's name is the record key. Entries are kept until the connector is
- * removed. Thread-safe; methods block.
+ * removed. Only the active node has it. Thread-safe; methods block.
  */
 final class ConnectorJournal implements Journal {
     private static final String PREFIX = "__mortise_journal_";
@@ -45,9 +44,6 @@ final class ConnectorJournal implements Journal {
     private final byte[] key;
     private final Partition partition;
     private final TaskGroup group;
-
-    /** A mirror may show an append only after it has been answered. */
-    private final AtomicLong appendedEnd = new AtomicLong();
 
     private ConnectorJournal(String name, Partition partition, TaskGroup group) {
         this.name = name;
@@ -62,13 +58,9 @@ final class ConnectorJournal implements Journal {
      * @throws RefusedException if the journal cannot be opened at present
      */
     static ConnectorJournal open(TaskGroup group, String name) {
-        if (!name.matches("[a-z0-9-]+")) {
-            throw new IllegalArgumentException("invalid journal name: " + name);
-        }
         Topics topics = group.services().topics();
         TenantId tenant = group.definition().tenant();
         String topicName = PREFIX + group.definition().name();
-        group.backend().sync();
         Topic found = topics.find(tenant, topicName);
         Topic topic =
                 found != null
@@ -127,29 +119,36 @@ final class ConnectorJournal implements Journal {
                 0);
         builder.finish();
         try (TaskBackend.Appends appends = group.backend().append(false)) {
-            AppendedOffsets offsets =
+            var _ =
                     TaskGroup.unchecked(
                             () -> {
                                 appends.add(partition, batch, List.of());
                                 return appends.finish(Map.of());
                             });
-            appendedEnd.accumulateAndGet(offsets.ranges().getFirst().end(), Math::max);
         }
     }
 
     @Override
     public void read(Consumer<byte[]> each) {
-        long end = Math.max(partition.highWatermark(), appendedEnd.get());
+        long next = 0;
+        while (next >= 0) {
+            next = readPage(next, each);
+        }
+    }
+
+    /** Reads about 1 MB of entries, and returns the next offset, or -1 at the end. */
+    long readPage(long offset, Consumer<byte[]> each) {
+        if (offset >= partition.highWatermark()) {
+            return -1;
+        }
         var cursor =
                 new BlockingCursor(
-                        partition, group.services().scheduler(), 0, READ_BYTES, this::lost);
-        while (cursor.position() < end) {
-            try (FetchedBatches read = cursor.read()) {
-                for (FetchedBatches.Part part : read.parts()) {
-                    show(((FetchedBatches.Memory) part).bytes(), each);
-                }
-                cursor.moveTo(read.nextOffset());
+                        partition, group.services().scheduler(), offset, READ_BYTES, this::lost);
+        try (FetchedBatches read = cursor.read()) {
+            for (FetchedBatches.Part part : read.parts()) {
+                show(((FetchedBatches.Memory) part).bytes(), each);
             }
+            return read.nextOffset();
         }
     }
 

@@ -51,7 +51,8 @@ public final class ConnectorPool implements AutoCloseable {
     /** The time without a change after which the loads are balanced. */
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long FALL_BACK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The wait before an alarm or a fall-back, in which nodes can restart or start a plugin. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The pool as the admin API shows it. */
     public record View(
@@ -271,7 +272,7 @@ public final class ConnectorPool implements AutoCloseable {
             return true;
         }
         explain(job);
-        if (pool.fallBack() && clock.nanoTime() - job.sinceNanos > FALL_BACK_NANOS) {
+        if (pool.fallBack() && clock.nanoTime() - job.sinceNanos > PATIENCE_NANOS) {
             LOG.warn("Connector {} falls back to the active node", job.name());
             fallingBack.add(job.name());
             return true;
@@ -312,6 +313,7 @@ public final class ConnectorPool implements AutoCloseable {
     synchronized List<String> waiting() {
         return jobs.values().stream()
                 .filter(it -> !it.obstacle.isEmpty() && !it.group.isClosed())
+                .filter(it -> clock.nanoTime() - it.sinceNanos > PATIENCE_NANOS)
                 .map(it -> "connector '%s' waits, because %s".formatted(it.name(), it.obstacle))
                 .toList();
     }

@@ -134,7 +134,10 @@ final class HostedTaskContext implements TaskContext {
 
     @Override
     public Journal journal(String name) {
-        return ConnectorJournal.open(group, name);
+        if (!name.matches("[a-z0-9-]+")) {
+            throw new IllegalArgumentException("invalid journal name: " + name);
+        }
+        return group.backend().journal(group, name);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.connector.Journal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,11 @@ final class LocalBackend implements TaskBackend {
                 producer.close();
             }
         };
+    }
+
+    @Override
+    public Journal journal(TaskGroup group, String name) {
+        return ConnectorJournal.open(group, name);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class PoolNode {
     static final String UNKNOWN = "it has not been asked yet";
 
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The node's answer for one definition. The obstacle is null if it can run the connector. */
     private record Verdict(

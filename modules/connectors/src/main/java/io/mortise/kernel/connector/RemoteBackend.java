@@ -6,6 +6,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.position.Chunks;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -15,6 +16,7 @@ import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.connector.Journal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** The backend on a node with the role {@code connectors}, for one {@link Assignment}. */
 final class RemoteBackend implements TaskBackend {
@@ -78,6 +81,10 @@ final class RemoteBackend implements TaskBackend {
 
     private <T> T ask(TaskMessage message, Class<T> answer) throws InterruptedException {
         return TaskGroup.await(call(message)).value(answer);
+    }
+
+    private TaskFrame join(TaskMessage message, ByteBuf data) {
+        return TaskGroup.unchecked(() -> TaskGroup.await(call(message, data)));
     }
 
     private static CompletionStage<Void> done(CompletionStage<TaskFrame> answer) {
@@ -131,11 +138,7 @@ final class RemoteBackend implements TaskBackend {
         TaskGroup.await(
                 call(
                         new TaskMessage.CreateTopic(
-                                spec.name(),
-                                spec.partitions(),
-                                spec.configs(),
-                                spec.internal(),
-                                creation)));
+                                spec.name(), spec.partitions(), spec.configs(), creation)));
         Topic created = topics.find(spec.tenant(), spec.name());
         if (created == null) {
             throw new RefusedException(
@@ -165,6 +168,28 @@ final class RemoteBackend implements TaskBackend {
         };
     }
 
+    /** Internal topics have no mirrors, so the active node also reads. */
+    @Override
+    public Journal journal(TaskGroup group, String name) {
+        return new Journal() {
+            @Override
+            public void append(byte[] entry) {
+                var _ = join(new TaskMessage.AppendJournal(name), Unpooled.wrappedBuffer(entry));
+            }
+
+            @Override
+            public void read(Consumer<byte[]> each) {
+                long next = 0;
+                while (next >= 0) {
+                    TaskFrame page =
+                            join(new TaskMessage.ReadJournal(name, next), Unpooled.EMPTY_BUFFER);
+                    Wire.getRest(page.data(), Wire::getBytes).forEach(each);
+                    next = page.value(Long.class);
+                }
+            }
+        };
+    }
+
     @Override
     public RetentionHold hold(Partition partition, long offset, RetentionHold.Holder holder) {
         var hold = new Hold(partition, offset, holder);
@@ -179,7 +204,7 @@ final class RemoteBackend implements TaskBackend {
 
     @Override
     public void sync() {
-        var _ = TaskGroup.unchecked(() -> TaskGroup.await(call(new TaskMessage.Sync())));
+        var _ = join(new TaskMessage.Sync(), Unpooled.EMPTY_BUFFER);
     }
 
     private final class Hold implements RetentionHold {
@@ -222,9 +247,7 @@ final class RemoteBackend implements TaskBackend {
             if (own != null) {
                 return own;
             }
-            TaskFrame answer =
-                    TaskGroup.unchecked(
-                            () -> TaskGroup.await(call(new TaskMessage.ReadChunk(number))));
+            TaskFrame answer = join(new TaskMessage.ReadChunk(number), Unpooled.EMPTY_BUFFER);
             return answer.value(Boolean.class) ? answer.data().toString(UTF_8) : null;
         }
 

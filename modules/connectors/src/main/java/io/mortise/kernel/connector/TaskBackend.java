@@ -11,6 +11,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.connector.Journal;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,9 @@ interface TaskBackend {
     Appends append(boolean counted);
 
     Producer producer(long epoch);
+
+    /** Opens a journal of the tasks that use this backend. */
+    Journal journal(TaskGroup group, String name);
 
     /** Holds a partition's records with {@link RetentionHold.Policy#DROP_OLDEST}. */
     RetentionHold hold(Partition partition, long offset, RetentionHold.Holder holder);

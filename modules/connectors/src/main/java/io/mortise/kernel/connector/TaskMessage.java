@@ -73,11 +73,7 @@ sealed interface TaskMessage {
     record DeleteChunks(long from, long to, boolean outside) implements TaskMessage {}
 
     record CreateTopic(
-            String name,
-            int partitions,
-            Map<String, String> configs,
-            boolean internal,
-            TaskBackend.Creation creation)
+            String name, int partitions, Map<String, String> configs, TaskBackend.Creation creation)
             implements TaskMessage {}
 
     /** Has a batch as data, which waits for the {@link Commit} of its write. */
@@ -101,6 +97,12 @@ sealed interface TaskMessage {
             boolean counted,
             Map<String, @Nullable String> positions)
             implements TaskMessage {}
+
+    /** Has the entry as data. */
+    record AppendJournal(String name) implements TaskMessage {}
+
+    /** The answer is the next offset or -1, and has entries with their lengths as data. */
+    record ReadJournal(String name, long offset) implements TaskMessage {}
 
     record Discard(long write) implements TaskMessage {}
 

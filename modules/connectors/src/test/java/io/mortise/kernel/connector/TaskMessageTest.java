@@ -36,9 +36,11 @@ final class TaskMessageTest {
             {'type':'ReadChunk','number':2}
             {'type':'WriteChunk','number':2}
             {'type':'DeleteChunks','from':1,'to':2,'outside':true}
-            {'type':'CreateTopic','name':'t','partitions':-1,'configs':{'k':'v'},'internal':false,'creation':'FOR_COPY'}
+            {'type':'CreateTopic','name':'t','partitions':-1,'configs':{'k':'v'},'creation':'FOR_COPY'}
             {'type':'AddBatch','write':1,'topic':'ID','partition':0,'retained':[{'address':'t/a','payload':'AQ==','headers':[{'name':'h','value':'Ag=='}]}]}
             {'type':'Commit','write':1,'batches':2,'producer':3,'epoch':4,'counted':true,'positions':{'a':null}}
+            {'type':'AppendJournal','name':'history'}
+            {'type':'ReadJournal','name':'history','offset':1}
             {'type':'Discard','write':1}
             {'type':'CloseProducer','producer':3}
             """

@@ -38,7 +38,6 @@ final class LocalClusterCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 200;
     private static final int RESTART_SECONDS = 10;
     private static final int STOP_SECONDS = 60;
-    private static final int MAX_GROUPS = 4;
 
     /** The exit codes with which a broker refuses to start. */
     private static final List<Integer> REFUSED = List.of(1, 2);
@@ -79,6 +78,14 @@ final class LocalClusterCommand implements Callable<Integer> {
                             + " --brokers (default: 0).")
     private int groups;
 
+    @Option(
+            names = "--connectors",
+            paramLabel = "N",
+            description =
+                    "Adds nodes that run the tasks of connectors and serve no clients (default:"
+                            + " 0).")
+    private int connectors;
+
     /** The journal nodes that are not started again. */
     private final Set<LocalNode> retired = new HashSet<>();
 
@@ -94,16 +101,21 @@ final class LocalClusterCommand implements Callable<Integer> {
             throw CommandFailure.misused(
                     "--brokers needs a number from 0 to " + LocalNode.MAX_BROKERS);
         }
-        if (groups < 0 || groups > MAX_GROUPS) {
-            throw CommandFailure.misused("--groups needs a number from 0 to " + MAX_GROUPS);
+        if (groups < 0 || groups > LocalNode.MAX_GROUPS) {
+            throw CommandFailure.misused(
+                    "--groups needs a number from 0 to " + LocalNode.MAX_GROUPS);
         }
         if (groups > 0 && brokers == 0) {
             throw CommandFailure.misused(
                     "--groups needs --brokers, because only broker nodes write to journal groups");
         }
+        if (connectors < 0 || connectors > LocalNode.MAX_CONNECTOR_NODES) {
+            throw CommandFailure.misused(
+                    "--connectors needs a number from 0 to " + LocalNode.MAX_CONNECTOR_NODES);
+        }
         int lastPort =
                 65_536
-                        - (LocalNode.ids(brokers, groups).max().orElseThrow() + 1)
+                        - (LocalNode.ids(brokers, groups, connectors).max().orElseThrow() + 1)
                                 * LocalNode.PORTS_PER_NODE;
         if (firstPort < 1 || firstPort > lastPort) {
             throw CommandFailure.misused("--port needs a number from 1 to " + lastPort);
@@ -116,7 +128,7 @@ final class LocalClusterCommand implements Callable<Integer> {
                         .toAbsolutePath()
                         .normalize();
         List<LocalNode> nodes =
-                LocalNode.ids(brokers, groups)
+                LocalNode.ids(brokers, groups, connectors)
                         .mapToObj(id -> new LocalNode(id, folder, firstPort))
                         .toList();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
@@ -129,10 +141,16 @@ final class LocalClusterCommand implements Callable<Integer> {
             }
             print(
                     "Starting "
-                            + (brokers == 0 ? "three" : nodes.size())
+                            + (nodes.size() == LocalNode.NODES ? "three" : nodes.size())
                             + " nodes in "
                             + folder
                             + " ...");
+            if (connectors == 0
+                    && new LocalNode(LocalNode.FIRST_CONNECTOR_ID, folder, firstPort).hasRun()) {
+                print(
+                        "An earlier run had --connectors. Tasks wait for such nodes unless the pool is removed: mortise connector pool --remove --data '%s'"
+                                .formatted(nodes.getFirst().data()));
+            }
             for (LocalNode node : nodes) {
                 start(node);
             }
@@ -171,7 +189,7 @@ final class LocalClusterCommand implements Callable<Integer> {
                                         : groups - Math.ceilDiv(retired.size(), LocalNode.NODES))
                         && (reportedPid >= 0
                                 || nodes.stream()
-                                        .filter(LocalNode::isBrokerNode)
+                                        .filter(LocalNode::holdsLease)
                                         .allMatch(it -> it.serves(0)))) {
                     if (reportedPid < 0) {
                         printGuide(nodes);
@@ -230,17 +248,20 @@ final class LocalClusterCommand implements Callable<Integer> {
                     node.port("admin"),
                     node.log());
         }
+        for (LocalNode node : nodes.subList(nodes.size() - connectors, nodes.size())) {
+            table.row(node.name(), "-", "-", "-", "-", node.port("admin"), node.log());
+        }
         print("");
         table.print(out());
         String servers =
                 nodes.stream()
-                        .filter(it -> brokers == 0 || it.isBrokerNode())
+                        .filter(it -> brokers == 0 ? it.isMember() : it.isBrokerNode())
                         .map(it -> "127.0.0.1:" + it.port("kafka"))
                         .collect(Collectors.joining(","));
         print(
                 """
 
-                Every node accepts connections. Give clients %3$s, since any may die.
+                %4$s accepts connections. Give clients %3$s, since any may die.
                 In a second terminal, write a message:
                   echo hello | kcat -P -b %1$s -t demo
                 Kill the active node, and read the message from the next one:
@@ -254,7 +275,16 @@ final class LocalClusterCommand implements Callable<Integer> {
                                 nodes.getFirst().data(),
                                 brokers == 0
                                         ? "all three addresses"
-                                        : "the addresses of all broker nodes"));
+                                        : "the addresses of all broker nodes",
+                                connectors == 0 ? "Every node" : "Every node with a Kafka port"));
+        if (connectors > 0) {
+            print(
+                    """
+                    Create a connector, and see which nodes run its tasks:
+                      mortise connector pool --data '%s'
+                    """
+                            .formatted(nodes.getFirst().data()));
+        }
         if (groups > 0) {
             print(
                     """
@@ -270,9 +300,9 @@ final class LocalClusterCommand implements Callable<Integer> {
         synchronized (this) {
             stopping = true;
         }
-        // The broker nodes need an active member to end their leases.
-        stopAll(nodes.stream().filter(LocalNode::isBrokerNode));
-        stopAll(nodes.stream().filter(it -> !it.isBrokerNode()));
+        // Broker nodes and connector nodes need an active member to end their leases.
+        stopAll(nodes.stream().filter(LocalNode::holdsLease));
+        stopAll(nodes.stream().filter(it -> !it.holdsLease()));
     }
 
     private static void stopAll(Stream<LocalNode> nodes) {

@@ -14,15 +14,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One node of {@code mortise cluster local}: its folder, its ports and its process. */
 final class LocalNode {
     static final int NODES = 3;
     static final int MAX_BROKERS = 20;
+    static final int MAX_GROUPS = 4;
+    static final int MAX_CONNECTOR_NODES = 20;
     static final int PORTS_PER_NODE = 20;
 
     /** Journal nodes follow all possible broker nodes, so that their ports never change. */
     private static final int FIRST_JOURNAL_ID = NODES + MAX_BROKERS;
+
+    /** For the same reason, connector nodes follow all possible journal nodes. */
+    static final int FIRST_CONNECTOR_ID = FIRST_JOURNAL_ID + MAX_GROUPS * NODES;
 
     /** The listeners in the order of their ports. */
     private static final List<String> LISTENERS =
@@ -61,18 +67,29 @@ final class LocalNode {
     }
 
     boolean isBrokerNode() {
-        return !isMember() && !isJournalNode();
+        return !isMember() && id < FIRST_JOURNAL_ID;
     }
 
     boolean isJournalNode() {
-        return id >= FIRST_JOURNAL_ID;
+        return id >= FIRST_JOURNAL_ID && !isConnectorNode();
     }
 
-    /** Returns the ids of the members, the broker nodes and the journal nodes. */
-    static IntStream ids(int brokers, int groups) {
-        return IntStream.concat(
-                IntStream.range(0, NODES + brokers),
-                IntStream.range(FIRST_JOURNAL_ID, FIRST_JOURNAL_ID + groups * NODES));
+    boolean isConnectorNode() {
+        return id >= FIRST_CONNECTOR_ID;
+    }
+
+    /** Returns true for a broker node or a connector node, which stores nothing. */
+    boolean holdsLease() {
+        return isBrokerNode() || isConnectorNode();
+    }
+
+    /** Returns the ids of the members, and of the broker, journal and connector nodes. */
+    static IntStream ids(int brokers, int groups, int connectors) {
+        return Stream.of(
+                        IntStream.range(0, NODES + brokers),
+                        IntStream.range(FIRST_JOURNAL_ID, FIRST_JOURNAL_ID + groups * NODES),
+                        IntStream.range(FIRST_CONNECTOR_ID, FIRST_CONNECTOR_ID + connectors))
+                .flatMapToInt(it -> it);
     }
 
     private int group() {
@@ -89,6 +106,9 @@ final class LocalNode {
         if (isJournalNode()) {
             return "journal" + group() + "-" + nodeId();
         }
+        if (isConnectorNode()) {
+            return "connectors" + (id - FIRST_CONNECTOR_ID);
+        }
         return isMember() ? Integer.toString(id) : "broker" + (id - NODES);
     }
 
@@ -98,6 +118,11 @@ final class LocalNode {
 
     Path data() {
         return folder.resolve("data");
+    }
+
+    /** Returns true if this or an earlier run has started the node. */
+    boolean hasRun() {
+        return Files.exists(log());
     }
 
     Path log() {
@@ -158,21 +183,24 @@ final class LocalNode {
                                     nodeId(), group(), peers(id - nodeId()), peers, port("admin")));
             return;
         }
+        String role = isConnectorNode() ? "connectors" : "broker";
         var text =
                 new StringBuilder(
                         (isMember()
                                         ? "nodeId: " + id + "\ncluster:\n  peers: ["
-                                        : "roles: [broker]\ncluster:\n  meta: [")
+                                        : "roles: [" + role + "]\ncluster:\n  meta: [")
                                 + peers
                                 + "]\nlisteners:\n");
-        for (String listener : LISTENERS) {
+        for (String listener : isConnectorNode() ? List.of("admin") : LISTENERS) {
             text.append("  ")
                     .append(listener)
                     .append(": {port: ")
                     .append(port(listener))
                     .append("}\n");
         }
-        text.append("  rocketmq: {port: ").append(port("rocketmq")).append("}\n");
+        if (!isConnectorNode()) {
+            text.append("  rocketmq: {port: ").append(port("rocketmq")).append("}\n");
+        }
         if (store != null) {
             text.append(
                     "remoteStorage: {store: directory}\nplugins:\n  storage-directory: {path: '%s'}\n"

@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 @Tag("no-rerun")
 @Tag("cluster")
 class ClusterLocalTest {
-    /** The four nodes need up to 35 s of CPU to start, and share the machine with other tests. */
+    /** The five nodes need up to 45 s of CPU to start, and share the machine with other tests. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @Test
@@ -37,12 +37,18 @@ class ClusterLocalTest {
                 "JAVA_HOME='%s' MORTISE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'"
                         .formatted(System.getProperty("java.home"));
         String command =
-                "%s exec '%s' cluster local --brokers 1 --dir '%s' --port %d"
-                        .formatted(environment, launcher, folder, FreePorts.range(80));
+                "%s exec '%s' cluster local --brokers 1 --connectors 1 --dir '%s' --port %d"
+                        .formatted(environment, launcher, folder, FreePorts.range(720));
         try (var local =
                 new ChildProcess(new ProcessBuilder("bash", "-c", command), null, TIMEOUT)) {
             Matcher active = local.await("Node (\\d) is active. Kill it: (kill -9 \\d+)");
             ChildProcess.run(local.await("echo hello .*").group());
+
+            String pool = local.await("mortise (connector pool .*)").group(1);
+            String showPool = "%s '%s' %s".formatted(environment, launcher, pool);
+            assertThat(ChildProcess.run(showPool))
+                    .filteredOn(it -> it.matches("\\d+ *"))
+                    .hasSize(1);
 
             ChildProcess.run(active.group(2));
             String successor =
@@ -61,7 +67,7 @@ class ClusterLocalTest {
             List<ProcessHandle> nodes = local.process().children().toList();
             local.process().toHandle().destroy();
             local.exitCode();
-            assertThat(nodes).hasSizeGreaterThanOrEqualTo(2).noneMatch(ProcessHandle::isAlive);
+            assertThat(nodes).hasSizeGreaterThanOrEqualTo(4).noneMatch(ProcessHandle::isAlive);
         }
     }
 }

@@ -23,6 +23,14 @@ brokers:
     maxReplicas: 10
     targetCPUUtilizationPercentage: 70
 
+# Connector nodes run the tasks of a cluster's connectors, and serve no clients. See docs/connectors/nodes.md.
+# After you return to 0, tasks wait until you run `mortise connector pool --remove`.
+connectors:
+  replicaCount: 0
+  resources: {}             # empty: those of the members
+  javaOptions: ""           # empty: those of the members; the heap is half of the memory limit unless -Xmx is given
+  existingSecret: ""        # a Secret whose keys connectors refer to as ${file:KEY}; the members, or a single node, get it too
+
 # Journal groups take the writes of topics with write.path=journal. They need a cluster with config.remoteStorage.
 # Run `mortise cluster remove --group N` before you take a number out of the list. Its volumes are kept.
 journal:

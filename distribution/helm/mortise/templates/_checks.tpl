@@ -6,6 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 {{- define "mortise.checks" -}}
 {{- include "mortise.clusterChecks" . -}}
 {{- include "mortise.journalChecks" . -}}
+{{- include "mortise.connectorChecks" . -}}
 {{- if hasKey .Values.config "listeners" -}}
 {{-   fail "config.listeners is not allowed: use listeners, from which the Services are made, too" -}}
 {{- end -}}
@@ -50,6 +51,9 @@ SPDX-License-Identifier: Apache-2.0
 {{-   if include "mortise.brokers" . -}}
 {{-     fail "brokers need a cluster: replicaCount 3 or 5" -}}
 {{-   end -}}
+{{-   if include "mortise.connectors" . -}}
+{{-     fail "connectors.replicaCount needs a cluster: replicaCount 3 or 5" -}}
+{{-   end -}}
 {{-   if (default dict .Values.journal).groups -}}
 {{-     fail "journal.groups need a cluster: replicaCount 3 or 5" -}}
 {{-   end -}}
@@ -89,6 +93,22 @@ SPDX-License-Identifier: Apache-2.0
 {{-         fail (printf "the listener %s collides with the port %s (%d): change the listener or cluster.port" $name $peerName (int $port)) -}}
 {{-       end -}}
 {{-     end -}}
+{{-   end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "mortise.connectorChecks" -}}
+{{- $directories := (default dict .Values.config.connectors).secretDirectories -}}
+{{- if and (default dict .Values.connectors).existingSecret $directories (not (has "/etc/mortise/secrets" $directories)) -}}
+{{-   fail "config.connectors.secretDirectories must include /etc/mortise/secrets, where connectors.existingSecret is mounted" -}}
+{{- end -}}
+{{- with include "mortise.connectors" . | fromYaml -}}
+{{-   $count := int .replicaCount -}}
+{{-   with include "mortise.brokers" $ | fromYaml -}}
+{{-     $count = add $count (.autoscaling.enabled | default false | ternary .autoscaling.maxReplicas .replicaCount | int) -}}
+{{-   end -}}
+{{-   if gt (int $count) 60 -}}
+{{-     fail (printf "connectors.replicaCount and the broker nodes add up to %d nodes, but at most 60 are allowed" $count) -}}
 {{-   end -}}
 {{- end -}}
 {{- end -}}

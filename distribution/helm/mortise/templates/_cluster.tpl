@@ -39,7 +39,7 @@ resolves while DNS still has no address for the pod, or the previous one.
 {{- if include "mortise.cluster" . -}}
 {{-   print "-Djava.security.properties=/etc/mortise/dns.properties -Dnetworkaddress.cache.ttl=1 " -}}
 {{- end -}}
-{{- .Values.javaOptions -}}
+{{- and .connectors .Values.connectors.javaOptions | default .Values.javaOptions -}}
 {{- end -}}
 
 {{- /* The value `affinity` as YAML, in a cluster with a further term that keeps the pods apart. */ -}}
@@ -64,5 +64,12 @@ resolves while DNS still has no address for the pod, or the previous one.
 {{- $brokers := mergeOverwrite $defaults (default dict .Values.brokers) -}}
 {{- if and (int .Values.replicaCount) (or $brokers.replicaCount $brokers.autoscaling.enabled) -}}
 {{-   toYaml $brokers -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The values of `connectors` as YAML, or nothing if there are no connector nodes. */ -}}
+{{- define "mortise.connectors" -}}
+{{- if and (int .Values.replicaCount) (default dict .Values.connectors).replicaCount -}}
+{{-   toYaml .Values.connectors -}}
 {{- end -}}
 {{- end -}}

@@ -24,12 +24,12 @@ SPDX-License-Identifier: Apache-2.0
 {{- end -}}
 
 {{- /*
-The ConfigMap of a member or single node, with `.broker` of a broker node, or with `.group` of a journal node.
-In a cluster its name depends on the configuration.
+The ConfigMap of a member or single node, with `.broker` of a broker node, with `.connectors` of a connector node,
+or with `.group` of a journal node. In a cluster its name depends on the configuration.
 A change therefore never reaches an outdated pod, whose container could not restart with a mistaken setting.
 */ -}}
 {{- define "mortise.configMap" -}}
-{{ include "mortise.workload" . }}{{ if .broker }}-brokers{{ end }}
+{{ include "mortise.workload" . }}{{ if .broker }}-brokers{{ else if .connectors }}-connectors{{ end }}
 {{- if include "mortise.cluster" . }}-config-{{ include "mortise.config" . | sha256sum | trunc 10 }}{{ end }}
 {{- end -}}
 
@@ -61,6 +61,15 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{- define "mortise.brokerLabels" -}}
 {{- merge (include "mortise.brokerSelector" . | fromYaml) (include "mortise.labels" . | fromYaml) | toYaml -}}
+{{- end -}}
+
+{{- define "mortise.connectorSelector" -}}
+app.kubernetes.io/name: mortise-connectors
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "mortise.connectorLabels" -}}
+{{- merge (include "mortise.connectorSelector" . | fromYaml) (include "mortise.labels" . | fromYaml) | toYaml -}}
 {{- end -}}
 
 {{- /* The pods that clients reach. */ -}}

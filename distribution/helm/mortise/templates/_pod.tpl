@@ -2,16 +2,32 @@
 Copyright 2026 the Mortise authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
-{{- /* The pod template of a member or single node, with `.broker` of a broker node, or with `.group` of a journal node. */ -}}
+{{- /*
+The pod template of a member or single node, with `.broker` of a broker node, with `.connectors` of a connector node,
+or with `.group` of a journal node.
+*/ -}}
 {{- define "mortise.pod" -}}
-{{- $broker := not (empty .broker) }}
+{{- $stateless := not (empty (or .broker .connectors)) }}
+{{- $labels := "mortise.labels" }}
+{{- $resources := dict }}
+{{- $ports := include "mortise.ports" . | fromYaml }}
+{{- if .broker }}
+{{-   $labels = "mortise.brokerLabels" }}
+{{-   $resources = .Values.brokers.resources }}
+{{- else if .connectors }}
+{{-   $labels = "mortise.connectorLabels" }}
+{{-   $resources = .Values.connectors.resources }}
+{{-   $ports = pick $ports "admin" }}
+{{- end }}
+{{- /* The active node also resolves a connector's secrets, and runs the tasks that need its files or ports. */}}
+{{- $connectorSecret := and (not .broker) (not .group) (default dict .Values.connectors).existingSecret }}
 {{- $listeners := include "mortise.listeners" . | fromYaml }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty $listeners.admin.tlsSecret) }}
 {{- $storage := .Values.persistence }}
 {{- $cluster := include "mortise.cluster" . | fromYaml -}}
 metadata:
   labels:
-    {{- include (ternary "mortise.brokerLabels" "mortise.labels" $broker) . | nindent 4 }}
+    {{- include $labels . | nindent 4 }}
     {{- with .Values.podLabels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -39,7 +55,7 @@ spec:
   {{- with .Values.tolerations }}
   tolerations: {{ toJson . }}
   {{- end }}
-  {{- with ternary .Values.affinity (include "mortise.affinity" . | fromYaml) $broker }}
+  {{- with ternary .Values.affinity (include "mortise.affinity" . | fromYaml) $stateless }}
   affinity: {{ toJson . }}
   {{- end }}
   {{- with .Values.image.pullSecrets }}
@@ -59,13 +75,13 @@ spec:
       {{- with .Values.securityContext }}
       securityContext: {{ toJson . }}
       {{- end }}
-      {{- with and $broker .Values.brokers.resources | default .Values.resources }}
+      {{- with $resources | default .Values.resources }}
       resources: {{ toJson . }}
       {{- end }}
       env:
         - {name: MORTISE_CONF, value: /etc/mortise}
         - {name: MORTISE_DATA, value: /var/lib/mortise}
-        {{- if not $broker }}
+        {{- if not $stateless }}
         - {name: MORTISE_ADMIN_USER, value: {{ quote .Values.auth.user }}}
         - {name: MORTISE_ADMIN_PASSWORD_FILE, value: /etc/mortise-admin/password}
         {{- end }}
@@ -73,8 +89,8 @@ spec:
         {{- with include "mortise.javaOptions" . | trim }}
         - {name: MORTISE_JAVA_OPTS, value: {{ quote . }}}
         {{- end }}
-        {{- if $broker }}
-        - {name: MORTISE_ROLES, value: "[broker]"}
+        {{- if $stateless }}
+        - {name: MORTISE_ROLES, value: "[{{ if .broker }}broker{{ else }}connectors{{ end }}]"}
         - {name: MORTISE_CLUSTER__META, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
         {{- else if $cluster }}
@@ -92,10 +108,10 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       ports:
-        {{- range $name, $it := include "mortise.ports" . | fromYaml }}
+        {{- range $name, $it := $ports }}
         - {name: {{ quote $name }}, containerPort: {{ int $it.port }}}
         {{- end }}
-        {{- range $name, $port := ternary dict (include "mortise.peerPorts" . | fromYaml) $broker }}
+        {{- range $name, $port := ternary dict (include "mortise.peerPorts" . | fromYaml) $stateless }}
         - {name: {{ quote $name }}, containerPort: {{ int $port }}}
         {{- end }}
       {{- if not $cluster.maintenance }}
@@ -108,14 +124,14 @@ spec:
         httpGet: {path: /health/live, port: admin, scheme: {{ $scheme }}}
         periodSeconds: 10
         timeoutSeconds: 5
-        {{- if and $cluster (not $broker) }}
+        {{- if and $cluster (not $stateless) }}
         # A node that loses leadership closes the port and reopens its logs, which can take as long as a start.
         failureThreshold: {{ max 6 (div (int .Values.startupSeconds) 10) }}
         {{- else }}
         failureThreshold: 6
         {{- end }}
       readinessProbe:
-        {{- if and $cluster (not $broker) }}
+        {{- if and $cluster (not $stateless) }}
         # All nodes fail this during an election, so a pod stays in the Services for 15 s after the first failure.
         httpGet: {path: /health/in-sync, port: admin, scheme: {{ $scheme }}}
         periodSeconds: 3
@@ -132,7 +148,7 @@ spec:
         - {name: data, mountPath: /var/lib/mortise}
         - {name: tmp, mountPath: /tmp}
         - {name: config, mountPath: /etc/mortise, readOnly: true}
-        {{- if not $broker }}
+        {{- if not $stateless }}
         - {name: admin, mountPath: /etc/mortise-admin, readOnly: true}
         {{- end }}
         {{- if $cluster }}
@@ -143,6 +159,9 @@ spec:
         - {name: tls-{{ $name }}, mountPath: /etc/mortise-tls/{{ $name }}, readOnly: true}
         {{- end }}
         {{- end }}
+        {{- if $connectorSecret }}
+        - {name: connector-secrets, mountPath: /etc/mortise/secrets, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -152,10 +171,10 @@ spec:
       projected:
         sources:
           - configMap: {name: {{ include "mortise.configMap" . }}}
-          {{- with and (not $broker) .Values.auth.usersSecret }}
+          {{- with and (not $stateless) .Values.auth.usersSecret }}
           - secret: {name: {{ quote . }}, items: [{key: users.yaml, path: users.yaml}]}
           {{- end }}
-    {{- if not $broker }}
+    {{- if not $stateless }}
     - name: admin
       secret:
         secretName: {{ include "mortise.passwordSecret" . | quote }}
@@ -172,7 +191,10 @@ spec:
     - {name: tls-{{ $name }}, secret: {secretName: {{ quote . }}}}
     {{- end }}
     {{- end }}
-    {{- if or $broker (not $storage.enabled) }}
+    {{- with $connectorSecret }}
+    - {name: connector-secrets, secret: {secretName: {{ quote . }}}}
+    {{- end }}
+    {{- if or $stateless (not $storage.enabled) }}
     - {name: data, emptyDir: {}}
     {{- else if $storage.existingClaim }}
     - {name: data, persistentVolumeClaim: {claimName: {{ quote $storage.existingClaim }}}}

@@ -21,11 +21,14 @@ Argo CD cannot look them up, and relies on the option PruneLast instead.
 {{- if include "mortise.brokers" . }}
 {{-   $earlier = without $earlier (include "mortise.configMap" (dict "broker" true "Values" $.Values "Release" $.Release)) }}
 {{- end }}
+{{- if include "mortise.connectors" . }}
+{{-   $earlier = without $earlier (include "mortise.configMap" (dict "connectors" true "Values" $.Values "Release" $.Release)) }}
+{{- end }}
 {{- range include "mortise.groups" . | fromJsonArray }}
 {{-   $group := dict "group" (int .) "Values" (include "mortise.journalValues" $ | fromYaml) "Release" $.Release }}
 {{-   $earlier = without $earlier (include "mortise.configMap" $group) }}
 {{- end }}
-{{- $ours := printf "^%s(-brokers|-journal-[0-9]+)?(-config-[0-9a-f]{10})?$" (include "mortise.name" .) }}
+{{- $ours := printf "^%s(-brokers|-connectors|-journal-[0-9]+)?(-config-[0-9a-f]{10})?$" (include "mortise.name" .) }}
 {{- range $name := $earlier }}
 {{- with and (regexMatch $ours $name) (lookup "v1" "ConfigMap" $.Release.Namespace $name) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}

@@ -20,6 +20,7 @@ import java.util.Map;
 final class ClusterChartTest {
     private static final String THREE = "replicaCount: 3\ncluster: {existingSecret: key}\n";
     private static final String SET = "StatefulSet/shop-mortise";
+    private static final String POOL = "Deployment/shop-mortise-connectors";
     private static final String BUDGET = "PodDisruptionBudget/shop-mortise";
     private static final String CONTAINER = "/spec/template/spec/containers/0";
 
@@ -99,6 +100,52 @@ javaOptions: -Xmx2g
                 .isEqualTo("shop-mortise-brokers");
     }
 
+    @Test
+    void connectorNodesHaveTheirOwnSizeAndGetNoClients() throws Exception {
+        String others = THREE + "javaOptions: -Xmx1g\nbrokers: {replicaCount: 1}\n";
+        String values =
+                others
+                        + "connectors: {replicaCount: 2, javaOptions: -Xmx3g, resources: {limits:"
+                        + " {memory: 4Gi}}}";
+        helm.run(values, "lint", "--strict", Helm.CHART);
+        Map<String, JsonNode> objects = helm.render(values);
+        Map<String, JsonNode> without = helm.render(others + "connectors: null");
+        JsonNode pool = objects.get(POOL);
+
+        assertThat(without).doesNotContainKey(POOL);
+        without.keySet().removeIf(it -> it.startsWith("Secret/"));
+        assertThat(objects).containsAllEntriesOf(without);
+        assertThat(pool.at("/spec/replicas").asInt()).isEqualTo(2);
+        assertThat(pool.at("/spec/selector/matchLabels"))
+                .isEqualTo(objects.get("Service/shop-mortise-connectors").at("/spec/selector"))
+                .isNotEqualTo(objects.get("Service/shop-mortise").at("/spec/selector"))
+                .isNotEqualTo(objects.get(BUDGET).at("/spec/selector/matchLabels"));
+        assertThat(pool.at(CONTAINER + "/ports").findValuesAsText("name")).containsExactly("admin");
+        assertThat(pool.toString())
+                .contains("[connectors]", "MORTISE_CLUSTER__META", "/health/ready", "-Xmx3g", "4Gi")
+                .doesNotContain("MORTISE_NODE_ID", "password", "Claim", "-Xmx1g");
+        assertThat(helm.render(values.replace("replicaCount: 3", "replicaCount: 0")))
+                .doesNotContainKey(POOL);
+    }
+
+    @Test
+    void onlyNodesThatRunConnectorsGetTheirSecret() throws Exception {
+        String values =
+"""
+brokers: {replicaCount: 1}
+journal: {groups: [1]}
+config: {remoteStorage: {store: s3}}
+connectors: {replicaCount: 1, existingSecret: databases}
+""";
+
+        assertThat(helm.render(THREE + values).entrySet())
+                .filteredOn(it -> it.getValue().toString().contains("databases"))
+                .map(Map.Entry::getKey)
+                .containsExactlyInAnyOrder(SET, POOL);
+        assertThat(helm.render("connectors: {existingSecret: databases}").get(SET).toString())
+                .contains("databases", "/etc/mortise/secrets");
+    }
+
     private static int toleratedSeconds(JsonNode probe) {
         return probe.get("periodSeconds").asInt() * (probe.get("failureThreshold").asInt() - 1);
     }
@@ -153,6 +200,12 @@ affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{t
                 "--set=persistence.enabled=false|needs persistence.enabled",
                 "--set=persistence.existingClaim=old|a volume of its own",
                 "--set=replicaCount=1,brokers.replicaCount=2|brokers need a cluster",
+                "--set=replicaCount=1,connectors.replicaCount=2|connectors.replicaCount needs a"
+                        + " cluster",
+                "--set=brokers.replicaCount=59,connectors.replicaCount=2|add up to 61",
+                "--set=brokers.autoscaling.enabled=true,connectors.replicaCount=51|add up to 61",
+                "--set=connectors.existingSecret=s,config.connectors.secretDirectories={/run}|must"
+                        + " include",
                 "--set=config.nodeId=7|the chart sets them",
                 "--set=config.cluster.key=other|the chart sets them",
                 "--set=extraEnv[0].name=MORTISE_JAVA_OPTS|to javaOptions",

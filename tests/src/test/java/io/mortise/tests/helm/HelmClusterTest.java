@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.cluster.CountingClients;
 
@@ -86,6 +87,41 @@ final class HelmClusterTest {
                 clients.check();
             }
         }
+    }
+
+    @Test
+    void connectorNodesRunTheTasksUntilThePoolIsRemoved() throws Exception {
+        try (kubernetes;
+                var postgres = new PostgresServer()) {
+            postgres.execute("CREATE TABLE orders (id INT)");
+            kubernetes.start(3);
+            api.create(
+                    CORE + "secrets",
+"""
+{"metadata": {"name": "db"}, "stringData": {"user": "%s"}}
+"""
+                            .formatted(postgres.user()));
+            install();
+            grow();
+            rollOut("connectors.replicaCount=1,connectors.existingSecret=db");
+            kubernetes.awaitRollout(BROKERS.replace("brokers", "connectors"));
+            exec(0, "mortise topic create orders");
+            exec(
+                    0,
+                    "mortise connector create sink --plugin connector-jdbc --topics orders --set insert.mode=insert --set 'connection.url=%s' --set 'connection.user=${file:user}'"
+                            .formatted(postgres.url()));
+            awaitOutput("mortise connector pool", "sink (1)");
+            awaitOutput("mortise connector status sink -o json", "RUNNING");
+
+            rollOut("connectors.replicaCount=0");
+            awaitOutput("mortise connector pool", "connector 'sink' waits");
+            exec(0, "mortise connector pool --remove");
+            awaitOutput("mortise connector status sink -o json", "RUNNING");
+        }
+    }
+
+    private void awaitOutput(String line, String text) throws Exception {
+        kubernetes.await("'" + text + "' from " + line, () -> exec(0, line).contains(text));
     }
 
     private void rollOutBrokers(String settings) throws Exception {

@@ -88,6 +88,29 @@ spec:
                       description: By default those of the members.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                connectors:
+                  description: Connector nodes, which run the tasks of connectors and serve no clients.
+                  type: object
+                  default: {}
+                  properties:
+                    replicaCount:
+                      description: After a return to 0, tasks wait until you run 'mortise connector pool --remove'.
+                      type: integer
+                      minimum: 0
+                      maximum: 60
+                      default: 0
+                    resources:
+                      description: By default those of the members.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    javaOptions:
+                      description: If empty, those of the members.
+                      type: string
+                      default: ""
+                    existingSecret:
+                      description: A Secret whose keys connectors refer to as ${file:KEY}. The members get it too.
+                      type: string
+                      minLength: 1
                 journal:
                   description: Journal groups, which take the writes of topics with write.path=journal. They need config.remoteStorage.
                   type: object
@@ -269,3 +292,8 @@ spec:
                     replicas: {type: integer}
                     readyReplicas: {type: integer}
                     selector: {type: string}
+                connectors:
+                  type: object
+                  properties:
+                    replicas: {type: integer}
+                    readyReplicas: {type: integer}

@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Kubernetes knows of the broker nodes.
+ * What Kubernetes knows of the broker nodes, or of the connector nodes.
  *
  * @param revision that of the Deployment's template, or null while it is paused or its controller
  *     has not seen its last change

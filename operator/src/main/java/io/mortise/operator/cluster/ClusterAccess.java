@@ -37,7 +37,8 @@ public final class ClusterAccess {
                         names.base(),
                         names.headless(Role.MEMBER),
                         names.external(),
-                        names.brokers())
+                        names.workload(Role.BROKER),
+                        names.workload(Role.CONNECTORS))
                 .map(service -> Pattern.quote(service + "." + namespace))
                 .anyMatch(
                         host ->

@@ -51,8 +51,21 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
             objects.add(externalService(serving));
         }
         objects.add(statefulSet(Role.MEMBER, members, members, FixedField.annotations(spec)));
-        objects.add(deployment(members, holdBrokers));
+        objects.add(deployment(Role.BROKER, members, holdBrokers));
         return objects;
+    }
+
+    /**
+     * Returns the objects of the connector nodes, the Deployment last.
+     *
+     * @param hold true if the nodes keep their present template, while they still scale
+     */
+    List<HasMetadata> renderConnectors(int members, boolean hold) {
+        return List.of(
+                configMap(Role.CONNECTORS),
+                disruptionBudget(Role.CONNECTORS),
+                headlessService(Role.CONNECTORS, true),
+                deployment(Role.CONNECTORS, members, hold));
     }
 
     /**
@@ -114,11 +127,11 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
                 .build();
     }
 
-    private HasMetadata deployment(int members, boolean paused) {
+    private HasMetadata deployment(Role role, int members, boolean paused) {
         return new DeploymentBuilder()
-                .withMetadata(metadata(Role.BROKER).build())
+                .withMetadata(metadata(role).build())
                 .withNewSpec()
-                .withReplicas(spec.runningBrokers())
+                .withReplicas(spec.running(role))
                 .withPaused(paused)
                 .withNewStrategy()
                 .withNewRollingUpdate()
@@ -126,8 +139,8 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
                 .withNewMaxUnavailable(0)
                 .endRollingUpdate()
                 .endStrategy()
-                .withSelector(selector(Role.BROKER))
-                .withTemplate(new PodTemplate(names, spec, Role.BROKER).render(members))
+                .withSelector(selector(role))
+                .withTemplate(new PodTemplate(names, spec, role).render(members))
                 .endSpec()
                 .build();
     }
@@ -167,7 +180,7 @@ record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
                 .withClusterIP("None")
                 .withPublishNotReadyAddresses(true)
                 .withSelector(names.selector(role))
-                .withPorts(Port.forMembers(spec).stream().map(it -> port(it).build()).toList())
+                .withPorts(Port.of(role, spec).stream().map(it -> port(it).build()).toList())
                 .endSpec()
                 .build();
     }

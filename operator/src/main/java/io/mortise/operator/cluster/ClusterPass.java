@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
@@ -11,6 +12,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.mortise.operator.status.InvalidField;
 import io.mortise.operator.status.UnsetFields;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +28,8 @@ final class ClusterPass {
     private final ClusterSecrets secrets;
     private final Members members;
     private final BrokerNodes brokers;
+    private final BrokerNodes connectors;
+    private final boolean connectorsInstalled;
 
     /** Observes the cluster, whether or not its spec is valid. */
     ClusterPass(KubernetesClient client, MortiseCluster resource) {
@@ -47,14 +52,21 @@ final class ClusterPass {
                         .inNamespace(names.namespace())
                         .withName(names.base())
                         .get();
+        members = new Members(client, names, set != null && owned.owns(set) ? set : null);
+        brokers = BrokerNodes.of(deployment(Role.BROKER));
+        Deployment pool = deployment(Role.CONNECTORS);
+        connectors = BrokerNodes.of(pool);
+        connectorsInstalled = pool != null;
+    }
+
+    private @Nullable Deployment deployment(Role role) {
         Deployment deployment =
                 client.apps()
                         .deployments()
                         .inNamespace(names.namespace())
-                        .withName(names.brokers())
+                        .withName(names.workload(role))
                         .get();
-        members = new Members(client, names, set != null && owned.owns(set) ? set : null);
-        brokers = BrokerNodes.of(deployment != null && owned.owns(deployment) ? deployment : null);
+        return deployment != null && owned.owns(deployment) ? deployment : null;
     }
 
     Observation members() {
@@ -67,6 +79,10 @@ final class ClusterPass {
 
     BrokerNodes brokers() {
         return brokers;
+    }
+
+    BrokerNodes connectors() {
+        return connectors;
     }
 
     /**
@@ -91,15 +107,21 @@ final class ClusterPass {
                         spec.cluster().maintenance(),
                         members());
         Step step = planner.next();
+        int replicas = step instanceof Step.Scale scale ? scale.replicas() : members().replicas();
+        var renderer = new ClusterObjects(names, spec, owned.owner());
         List<HasMetadata> objects =
                 new ArrayList<>(
-                        new ClusterObjects(names, spec, owned.owner())
-                                .render(
-                                        step instanceof Step.Scale scale
-                                                ? scale.replicas()
-                                                : members().replicas(),
-                                        brokers.replicas() > 0 && !planner.membersAreCurrent(),
-                                        brokers.serving(spec.runningBrokers())));
+                        renderer.render(
+                                replicas,
+                                brokers.replicas() > 0 && !planner.membersAreCurrent(),
+                                brokers.serving(spec.running(Role.BROKER))));
+        boolean wantsConnectors = spec.connectors().replicaCount() > 0;
+        List<HasMetadata> ofConnectors =
+                renderer.renderConnectors(
+                        replicas, connectors.replicas() > 0 && !planner.membersAreCurrent());
+        if (wantsConnectors) {
+            objects.addAll(ofConnectors);
+        }
         objects.addAll(groups.render());
         owned.checkNames(objects);
         if (dryRun) {
@@ -110,21 +132,34 @@ final class ClusterPass {
             secrets.generate(spec);
         }
         owned.apply(objects);
+        if (connectorsInstalled && !wantsConnectors) {
+            // The ConfigMap remains until no pod mounts it.
+            owned.delete(ofConnectors.stream().filter(it -> !(it instanceof ConfigMap)).toList());
+        }
         Step ofGroups = step instanceof Step.Done ? groups.take() : null;
         if (ofGroups != null) {
             return ofGroups;
         }
-        boolean rolledOut =
-                brokers.areRolledOut(spec.runningBrokers(), revision(spec, Role.BROKER));
-        if (step instanceof Step.Done && rolledOut) {
+        Step rollout = awaitRollout(spec, Role.BROKER, brokers, "BrokerNodesNotReady");
+        if (rollout == null && wantsConnectors) {
+            rollout = awaitRollout(spec, Role.CONNECTORS, connectors, "ConnectorNodesNotReady");
+        }
+        if (step instanceof Step.Done && rollout == null) {
             // Until now, a controller could still create a pod from an earlier template.
             owned.deleteUnusedConfigMaps(objects);
         }
-        if (step.equals(Step.Done.SERVING) && !rolledOut) {
-            return new Step.Wait(
-                    "BrokerNodesNotReady", "Waiting for the Deployment " + names.brokers());
+        if (step.equals(Step.Done.SERVING) && rollout != null) {
+            return rollout;
         }
         return members.take(step);
+    }
+
+    /** Returns the step that waits for a role's Deployment, or null if that is rolled out. */
+    private @Nullable Step awaitRollout(
+            ClusterSpec spec, Role role, BrokerNodes nodes, String reason) {
+        return nodes.areRolledOut(spec.running(role), revision(spec, role))
+                ? null
+                : new Step.Wait(reason, "Waiting for the Deployment " + names.workload(role));
     }
 
     /**

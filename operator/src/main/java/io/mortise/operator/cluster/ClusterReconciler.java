@@ -106,7 +106,9 @@ public final class ClusterReconciler implements Reconciler<MortiseCluster> {
                 new ClusterStatus.Brokers(
                         pass.brokers().replicas(),
                         pass.brokers().ready(),
-                        Names.of(resource).selectorText(Role.BROKER)));
+                        Names.of(resource).selectorText(Role.BROKER)),
+                new ClusterStatus.Connectors(
+                        pass.connectors().replicas(), pass.connectors().ready()));
     }
 
     private static UpdateControl<MortiseCluster> report(

@@ -72,6 +72,12 @@ record ClusterSecrets(KubernetesClient client, Names names) {
         if (spec.auth().usersSecret() != null) {
             require("spec.auth.usersSecret", spec.auth().usersSecret(), "users.yaml");
         }
+        String ofConnectors = spec.connectors().existingSecret();
+        if (ofConnectors != null && get(ofConnectors) == null) {
+            throw new InvalidField(
+                    "spec.connectors.existingSecret",
+                    "there is no Secret " + ofConnectors + ". Create or restore it");
+        }
         spec.listeners()
                 .forEach(
                         (name, listener) -> {

@@ -33,6 +33,7 @@ record ClusterSpec(
         Image image,
         Cluster cluster,
         Brokers brokers,
+        Connectors connectors,
         Journal journal,
         String clusterDomain,
         Auth auth,
@@ -71,6 +72,12 @@ record ClusterSpec(
             boolean maintenance) {}
 
     record Brokers(int replicaCount, @Nullable ResourceRequirements resources) {}
+
+    record Connectors(
+            int replicaCount,
+            @Nullable ResourceRequirements resources,
+            String javaOptions,
+            @Nullable String existingSecret) {}
 
     record Journal(
             List<Integer> groups,
@@ -128,8 +135,13 @@ record ClusterSpec(
         }
     }
 
-    /** Returns the number of broker nodes that should run, which is 0 while no member serves. */
-    int runningBrokers() {
-        return replicaCount == 0 || cluster.maintenance() ? 0 : brokers.replicaCount();
+    /**
+     * Returns the number of broker or connector nodes to run, which is 0 while no member serves.
+     */
+    int running(Role role) {
+        if (replicaCount == 0 || cluster.maintenance()) {
+            return 0;
+        }
+        return role == Role.CONNECTORS ? connectors.replicaCount() : brokers.replicaCount();
     }
 }

@@ -14,7 +14,11 @@ import java.util.List;
 /** The status of a {@link MortiseCluster}. It is a report: no step depends on it. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ClusterStatus(
-        long observedGeneration, List<Condition> conditions, Members members, Brokers brokers) {
+        long observedGeneration,
+        List<Condition> conditions,
+        Members members,
+        Brokers brokers,
+        Connectors connectors) {
     /** The members, with the id of the active one if it is known. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -23,4 +27,8 @@ public record ClusterStatus(
     /** The broker nodes, as the scale subresource needs them. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Brokers(int replicas, int readyReplicas, String selector) {}
+
+    /** The connector nodes. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Connectors(int replicas, int readyReplicas) {}
 }

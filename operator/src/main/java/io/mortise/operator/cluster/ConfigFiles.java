@@ -43,7 +43,7 @@ record ConfigFiles(Names names, ClusterSpec spec) {
         ObjectNode listeners = config.putObject("listeners");
         BUILT_IN.forEach(name -> listeners.putObject(name).put("enabled", false));
         spec.listeners().forEach((name, listener) -> listeners.set(name, entry(name, listener)));
-        if (role == Role.BROKER) {
+        if (!role.isStateful()) {
             config.remove("cluster");
         }
         try {

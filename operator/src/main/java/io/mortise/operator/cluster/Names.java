@@ -46,24 +46,21 @@ record Names(String namespace, String resource, int group) {
         return resource.contains("mortise") ? resource : resource + "-mortise";
     }
 
-    /** Returns the Service that gives the pods of a role's StatefulSet their DNS names. */
+    /** Returns the Service that gives the pods of a role's workload their DNS names. */
     String headless(Role role) {
-        return role == Role.JOURNAL ? workload(role) : base() + "-headless";
+        return role == Role.MEMBER ? base() + "-headless" : workload(role);
     }
 
     String external() {
         return base() + "-external";
     }
 
-    String brokers() {
-        return base() + "-brokers";
-    }
-
     /** Returns the name of a role's StatefulSet or Deployment. */
     String workload(Role role) {
         return switch (role) {
             case MEMBER -> base();
-            case BROKER -> brokers();
+            case BROKER -> base() + "-brokers";
+            case CONNECTORS -> base() + "-connectors";
             case JOURNAL -> base() + "-journal-" + group;
         };
     }
@@ -71,7 +68,8 @@ record Names(String namespace, String resource, int group) {
     /** Returns true for a {@link ConfigFiles#configMapName}, and for the names of release 0.7.0. */
     boolean isConfigMap(String name) {
         return name.matches(
-                Pattern.quote(base()) + "(-brokers|-journal-[0-9]+)?(-config-[0-9a-f]{10})?");
+                Pattern.quote(base())
+                        + "(-brokers|-connectors|-journal-[0-9]+)?(-config-[0-9a-f]{10})?");
     }
 
     String pod(int id) {

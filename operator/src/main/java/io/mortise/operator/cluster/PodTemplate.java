@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Renders the pod of a member, a broker node or a journal node. The chart's _pod.tpl explains the
- * choices.
+ * Renders the pod of a member, or of a broker, connector or journal node. The chart's _pod.tpl
+ * explains the choices.
  */
 record PodTemplate(Names names, ClusterSpec spec, Role role) {
     /** The annotation by which an outdated member is recognized. */
@@ -99,7 +99,12 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
     }
 
     private Container container(int members, PodVolumes volumes) {
-        ResourceRequirements own = role == Role.BROKER ? spec.brokers().resources() : null;
+        ResourceRequirements own =
+                switch (role) {
+                    case BROKER -> spec.brokers().resources();
+                    case CONNECTORS -> spec.connectors().resources();
+                    case MEMBER, JOURNAL -> null;
+                };
         var container =
                 new ContainerBuilder()
                         .withName(CONTAINER)
@@ -110,7 +115,7 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
                         .withResources(own == null ? spec.resources() : own)
                         .withEnv(environment(members))
                         .withVolumeMounts(volumes.mounts());
-        for (Port port : role.isStateful() ? Port.forMembers(spec) : Port.forClients(spec)) {
+        for (Port port : Port.of(role, spec)) {
             container.addNewPort().withName(port.name()).withContainerPort(port.number()).endPort();
         }
         if (role.isStateful() && spec.cluster().maintenance()) {
@@ -139,14 +144,15 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
             variables.add(variable("MORTISE_ADMIN_PASSWORD_FILE", "/etc/mortise-admin/password"));
         }
         variables.add(variable("MORTISE_LOG_FORMAT", spec.logFormat()));
-        variables.add(variable("MORTISE_JAVA_OPTS", (DNS_OPTIONS + spec.javaOptions()).strip()));
+        variables.add(variable("MORTISE_JAVA_OPTS", (DNS_OPTIONS + javaOptions()).strip()));
         if (role == Role.JOURNAL) {
             variables.add(variable("MORTISE_ROLES", "[journal]"));
             variables.add(variable("MORTISE_CLUSTER__GROUP", Integer.toString(names.group())));
             variables.add(variable("MORTISE_CLUSTER__META", peers(Role.MEMBER, MAX_MEMBERS)));
         }
-        if (role == Role.BROKER) {
-            variables.add(variable("MORTISE_ROLES", "[broker]"));
+        if (!role.isStateful()) {
+            variables.add(
+                    variable("MORTISE_ROLES", role == Role.BROKER ? "[broker]" : "[connectors]"));
             variables.add(variable("MORTISE_CLUSTER__META", peers(Role.MEMBER, members)));
         } else {
             variables.add(variable("MORTISE_CLUSTER__PEERS", peers(role, members)));
@@ -165,6 +171,11 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
         }
         variables.addAll(spec.extraEnv());
         return variables;
+    }
+
+    private String javaOptions() {
+        String own = role == Role.CONNECTORS ? spec.connectors().javaOptions() : "";
+        return own.isEmpty() ? spec.javaOptions() : own;
     }
 
     /** Lists the first pods of a role's StatefulSet. */

@@ -24,6 +24,11 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
     static final String PASSWORD = "admin";
     static final String KEY = "cluster-key";
 
+    /** The broker's default for {@code connectors.secretDirectories}. */
+    static final String CONNECTOR_SECRETS_FOLDER = "/etc/mortise/secrets";
+
+    private static final String CONNECTOR_SECRETS = "connector-secrets";
+
     static String tls(String listener) {
         return "tls-" + listener;
     }
@@ -59,7 +64,11 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
                                 volumes.add(secret(tls(name), listener.tlsSecret()));
                             }
                         });
-        if (role == Role.BROKER) {
+        String connectorSecret = connectorSecret();
+        if (connectorSecret != null) {
+            volumes.add(secret(CONNECTOR_SECRETS, connectorSecret));
+        }
+        if (!role.isStateful()) {
             volumes.add(emptyDir(DATA));
         }
         volumes.addAll(spec.extraVolumes());
@@ -82,8 +91,15 @@ record PodVolumes(Names names, ClusterSpec spec, Role role) {
                                 mounts.add(readOnly(tls(name), ConfigFiles.tlsFolder(name)));
                             }
                         });
+        if (connectorSecret() != null) {
+            mounts.add(readOnly(CONNECTOR_SECRETS, CONNECTOR_SECRETS_FOLDER));
+        }
         mounts.addAll(spec.extraVolumeMounts());
         return mounts;
+    }
+
+    private @Nullable String connectorSecret() {
+        return role.runsConnectors() ? spec.connectors().existingSecret() : null;
     }
 
     private Volume config(String configMap) {

@@ -52,6 +52,16 @@ record Port(String name, int number, boolean external, @Nullable Integer nodePor
         return ports;
     }
 
+    /** Returns the ports that the pods of a role open. */
+    static List<Port> of(Role role, ClusterSpec spec) {
+        return switch (role) {
+            case MEMBER, JOURNAL -> forMembers(spec);
+            case BROKER -> forClients(spec);
+            case CONNECTORS ->
+                    forClients(spec).stream().filter(it -> it.name.equals(ADMIN)).toList();
+        };
+    }
+
     private static boolean isFree(int port, ClusterSpec spec) {
         return port > 0 && spec.listeners().values().stream().noneMatch(it -> it.port() == port);
     }

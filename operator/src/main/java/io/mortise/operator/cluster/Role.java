@@ -6,6 +6,7 @@ package io.mortise.operator.cluster;
 enum Role {
     MEMBER("mortise"),
     BROKER("mortise-broker"),
+    CONNECTORS("mortise-connectors"),
     JOURNAL("mortise-journal");
 
     private final String application;
@@ -21,6 +22,11 @@ enum Role {
 
     /** Returns true if the pods form a Raft group, and each has an id, a volume and users. */
     boolean isStateful() {
-        return this != BROKER;
+        return this == MEMBER || this == JOURNAL;
+    }
+
+    /** Returns true if the pods check or run connectors, and so need their secrets. */
+    boolean runsConnectors() {
+        return this == MEMBER || this == CONNECTORS;
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.operator.cluster.ClusterSpec.Listener;
@@ -17,6 +18,9 @@ final class SpecChecks {
     static final int MAX_NAME_LENGTH = 52;
 
     private static final int MAX_PORT_NAME_LENGTH = 15;
+
+    /** A cluster admits 64 broker and connector nodes, and an update briefly adds some. */
+    private static final int MAX_STATELESS_NODES = 60;
 
     private SpecChecks() {}
 
@@ -42,7 +46,25 @@ final class SpecChecks {
         checkAdmin(spec);
         spec.listeners().forEach(SpecChecks::checkListener);
         checkPorts(spec);
+        checkConnectors(spec);
         JournalChecks.check(names, spec);
+    }
+
+    private static void checkConnectors(ClusterSpec spec) {
+        int nodes = spec.brokers().replicaCount() + spec.connectors().replicaCount();
+        refuseIf(
+                nodes > MAX_STATELESS_NODES,
+                "spec.connectors.replicaCount",
+                "adds up to %d with brokers.replicaCount, but at most %d nodes are allowed"
+                        .formatted(nodes, MAX_STATELESS_NODES));
+        JsonNode directories = spec.config().at("/connectors/secretDirectories");
+        String folder = PodVolumes.CONNECTOR_SECRETS_FOLDER;
+        refuseIf(
+                spec.connectors().existingSecret() != null
+                        && !directories.isEmpty()
+                        && directories.valueStream().noneMatch(it -> it.asText().equals(folder)),
+                "spec.config.connectors.secretDirectories",
+                "must include " + folder + ", where connectors.existingSecret is mounted");
     }
 
     private static void checkConfig(ObjectNode config) {

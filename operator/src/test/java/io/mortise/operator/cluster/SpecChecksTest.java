@@ -49,6 +49,8 @@ listeners: {admin: {port: 1}, cluster-raft: {port: 2}}               | listeners
 listeners: {admin: {port: 1}, mqtt: {port: 1}}                       | listeners.mqtt.port
 listeners: {admin: {port: 1}, kafka: {port: 2, external: true}}      | listeners.kafka.advertised
 listeners: {admin: {port: 9101}}                                     | cluster.port
+{brokers: {replicaCount: 59}, connectors: {replicaCount: 2}}         | connectors.replicaCount
+{connectors: {existingSecret: s}, config: {connectors: {secretDirectories: [/run]}}} | config.connectors.secretDirectories
 journal: {groups: [1]}                                               | journal.groups
 cluster: {port: 9200}                                                | cluster.port
 clusterDomain: other.local                                           | clusterDomain
@@ -87,6 +89,9 @@ persistence: {storageClass: fast}                                    | persisten
                 .isEqualTo(revision);
         assertThat(revision("config: {topics: {defaults: {retention.ms: 1d}}}"))
                 .isNotEqualTo(revision);
+        assertThat(revision("connectors: {replicaCount: 2, javaOptions: -Xmx4g}"))
+                .isEqualTo(revision);
+        assertThat(revision("connectors: {existingSecret: db}")).isNotEqualTo(revision);
         assertThat(revision("podAnnotations: {restart: now}")).isNotEqualTo(revision);
     }
 

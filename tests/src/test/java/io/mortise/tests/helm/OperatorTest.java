@@ -43,6 +43,7 @@ replicaCount: 5
 image: {repository: registry.example/mortise, tag: "2", pullPolicy: Always, pullSecrets: [pull]}
 cluster: {existingSecret: supplied, port: 9200, antiAffinity: preferred, topologyKey: zone}
 brokers: {replicaCount: 2, resources: {limits: {memory: 3Gi}}}
+connectors: {replicaCount: 3, resources: {limits: {memory: 5Gi}}, javaOptions: -Xmx4g, existingSecret: supplied}
 journal: {groups: [1, 7], replicaCount: 5, resources: {limits: {memory: 4Gi}}, persistence: {size: 1Ti}}
 clusterDomain: example.test
 auth: {user: root, existingSecret: supplied, usersSecret: supplied}
@@ -142,7 +143,7 @@ affinity:
                 "the broker nodes",
                 () -> api.get(CLUSTERS + "shop").at("/status/brokers/readyReplicas").asInt() == 1);
 
-        assertEqualToChart("shop", values, 17);
+        assertEqualToChart("shop", values, 21);
         assertThat(api.get(CORE + "secrets/supplied")).isEqualTo(supplied);
         assertThat(api.exists(CORE + "secrets/shop-mortise-key")).isFalse();
 
@@ -190,6 +191,45 @@ affinity:
         assertThat(api.get(CLUSTERS + "plain/scale").at("/status/selector").asText())
                 .isEqualTo(
                         "app.kubernetes.io/name=mortise-broker,app.kubernetes.io/instance=plain");
+    }
+
+    /** The test acts as the Deployment's controller. */
+    @Test
+    void connectorNodesFollowTheMembersAndLeaveNothingBehind() throws Exception {
+        String pool = DEPLOYMENTS + "pool-mortise-connectors";
+        create("pool", "image: {repository: mortise, tag: '1'}");
+        assertThat(await("pool", "Accepted")).startsWith("True");
+        assertThat(api.exists(pool)).isFalse();
+        JsonNode members = api.get(SETS + "pool-mortise").get("spec");
+
+        assertThat(change("pool", "connectors: {replicaCount: 2, existingSecret: absent}"))
+                .startsWith("False Refused: spec.connectors.existingSecret: there is no Secret");
+        assertThat(change("pool", "connectors: {existingSecret: null}")).startsWith("True");
+        assertThat(api.get(SETS + "pool-mortise").get("spec")).isEqualTo(members);
+        assertThat(api.get(pool).at("/spec/replicas").asInt()).isEqualTo(2);
+        assertThat(api.get(pool).at("/spec/paused").asBoolean()).isFalse();
+
+        api.patch(pool + "/status", "status: {replicas: 2, readyReplicas: 1}");
+        assertThat(change("pool", "image: {tag: '2'}")).startsWith("True");
+        assertThat(api.get(pool).at("/spec/paused").asBoolean()).isTrue();
+        assertThat(api.get(CLUSTERS + "pool").at("/status/connectors/readyReplicas").asInt())
+                .isOne();
+        assertThat(api.get(CORE + "services/pool-mortise").at("/spec/selector"))
+                .isEqualTo(members.at("/selector/matchLabels"));
+
+        assertThat(change("pool", "replicaCount: 0")).startsWith("True");
+        assertThat(api.get(pool).required("spec").required("replicas").asInt()).isZero();
+
+        String config = configMap(pool);
+        assertThat(change("pool", "connectors: {replicaCount: 0}")).startsWith("True");
+        markObserved(DEPLOYMENTS + "pool-mortise-brokers");
+        operator.await("the deletion of the ConfigMap", () -> !api.exists(config));
+        assertThat(api.exists(pool)).isFalse();
+        assertThat(api.exists(CORE + "services/pool-mortise-connectors")).isFalse();
+        assertThat(
+                        api.exists(
+                                "/apis/policy/v1/namespaces/iot/poddisruptionbudgets/pool-mortise-connectors"))
+                .isFalse();
     }
 
     @Test
@@ -399,6 +439,7 @@ affinity:
                 replicaCount: 3
                 cluster: {existingSecret: supplied}
                 brokers: {replicaCount: 1}
+                connectors: {replicaCount: 1}
                 config: %s
                 """
                         .formatted(config),
@@ -450,7 +491,9 @@ affinity:
                         workload.equals(name)
                                 ? collection + "/" + name
                                 : configMap(
-                                        (workload.endsWith("-brokers") ? DEPLOYMENTS : SETS)
+                                        (workload.matches(".*-(brokers|connectors)")
+                                                        ? DEPLOYMENTS
+                                                        : SETS)
                                                 + workload));
         // A second Service cannot have the node port, so this one is compared before the defaults.
         JsonNode asked = ofChart.findPath("nodePort");

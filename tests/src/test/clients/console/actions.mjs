@@ -144,6 +144,7 @@ export async function connector() {
   await press("Create");
   await told("Created connector archive");
   await see("running", main.getByRole("group", { name: "Tasks" }));
+  assert.equal(await main.getByRole("columnheader", { name: "Node" }).count(), 0);
   await tileShows("Written", "120");
   await accessible();
   for (const [action, outcome] of [

@@ -35,8 +35,35 @@ export async function aClusterInSync(active) {
 export async function aBrokerNode() {
   await open("nodes");
   await see(/^ready$/, row("broker 1000"));
+  assert.equal(await main.getByText("Connector pool").count(), 0);
   await accessible();
   await screenshot("broker-nodes");
+}
+
+const tasks = () => main.getByRole("group", { name: "Tasks" });
+
+export async function aTaskRunsInThePool() {
+  await open("connectors/sink");
+  await see(/^node 1000$/, tasks());
+  await accessible();
+  await open("nodes");
+  await see("sink (1)", row("node 1000"));
+  await accessible();
+  await screenshot("connector-pool");
+}
+
+export async function aConnectorWaitsForThePool() {
+  await open("nodes");
+  await see("No node of the pool is connected");
+  await see("connector 'sink' waits, because no node");
+  await accessible();
+  await screenshot("connector-waiting");
+}
+
+export async function aTaskFallsBack() {
+  await see("The active node runs the tasks that no node of the pool can run");
+  await open("connectors/sink");
+  await see(/^active node$/, tasks());
 }
 
 /** A producer writes through group 1 meanwhile. */

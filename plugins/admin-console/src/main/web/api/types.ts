@@ -62,4 +62,6 @@ export type Cluster = Answer<"getCluster">;
 
 export type ConnectorRow = Schemas["Connector"];
 
+export type ConnectorPool = Answer<"getConnectorPool">;
+
 export type TaskStatus = Schemas["ConnectorState"];

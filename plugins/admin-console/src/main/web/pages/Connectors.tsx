@@ -4,8 +4,8 @@
 import { useState } from "preact/hooks";
 import { change, path, request } from "../api/client";
 import { useResource } from "../api/hooks";
-import { actsAs } from "../api/session";
-import type { ConnectorRow } from "../api/types";
+import { actsAs, confined } from "../api/session";
+import type { ConnectorPool, ConnectorRow } from "../api/types";
 import { go, href } from "../route";
 import { count } from "../text/format";
 import { visible } from "../text/visible";
@@ -160,6 +160,9 @@ function Status({ connector }: Props) {
   const { name, status } = connector;
   const { emitted_records: emitted, ...counters } = status.counters ?? {};
   const isProcessor = emitted !== undefined || isQuery(connector);
+  // A user who may not describe the pool still sees the column if a task has a node.
+  const pool = useResource<ConnectorPool>(confined() ? null : "/connector-pool", {}, 0);
+  const pooled = pool.data?.exists === true || status.tasks.some((it) => typeof it.node === "number");
   const restart = (task: number) =>
     attempt(() => change("POST", path`/connectors/${name}/tasks/${task}/restart`), `Restarted task ${task}`);
   return (
@@ -189,6 +192,7 @@ function Status({ connector }: Props) {
           columns={[
             ["Task", (it) => it.task],
             ["State", (it) => <State state={it.state} />],
+            pooled && ["Node", (it) => (typeof it.node === "number" ? `node ${it.node}` : "active node")],
             ["Last error", (it) => <TextOr value={it.lastError} otherwise="–" most={300} />, "minor"],
             isProcessor ? ["Read", readBy, "number"] : ["Written", (it) => count(it.written), "number"],
             ["Lag", lagOf, "number"],

@@ -19,6 +19,7 @@ import { Input, useForm } from "../ui/fields";
 import { Await, Badge, Card, Empty, Note, Page, Problem } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
+import { ConnectorPool } from "./ConnectorPool";
 import { groupTone, Layers } from "./Layers";
 import { ObjectStore, SingleNode } from "./NodeDetails";
 
@@ -244,6 +245,7 @@ export function Nodes() {
                 <Layers replication={replication} />
               )}
               <Members {...replication} removable={actsAs("administrator")} />
+              <ConnectorPool />
             </>
           ) : (
             <SingleNode />

@@ -5,6 +5,7 @@ package io.mortise.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.cluster.PacedProducer;
 import io.mortise.tests.process.AdminClient;
@@ -89,6 +90,30 @@ class NodesPageTest {
                     var browser = new Browser(active)) {
                 browser.step("logInByLink", Browser.token(active.command("console")));
                 browser.step("theLayersShowTheirTraffic");
+            }
+        }
+    }
+
+    @Test
+    void thePagesShowWhereTasksRun(@TempDir Path folder) throws Exception {
+        try (var postgres = new PostgresServer();
+                var cluster = new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 3000")) {
+            postgres.execute("CREATE TABLE orders (id INT)");
+            int pooled = cluster.addBrokerNode();
+            cluster.reconfigure(pooled, "roles: \\[broker]", "roles: [connectors]");
+            BrokerProcess active = cluster.node(cluster.start().awaitActive());
+            active.command("topic", "create", "orders");
+            active.command(
+                    "connector create sink --plugin connector-jdbc --topics orders --set insert.mode=insert --set connection.url=%s --set connection.user=%s"
+                            .formatted(postgres.url(), postgres.user())
+                            .split(" "));
+            try (var browser = new Browser(active)) {
+                browser.step("logInByLink", Browser.token(active.command("console")));
+                browser.step("aTaskRunsInThePool");
+                cluster.stop(pooled);
+                browser.step("aConnectorWaitsForThePool");
+                active.command("connector", "pool", "--fall-back", "true");
+                browser.step("aTaskFallsBack");
             }
         }
     }

@@ -17,6 +17,7 @@ import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.EmbeddedCluster;
 import io.mortise.tests.cluster.EmbeddedGroup;
 import io.swagger.v3.oas.models.SpecVersion;
@@ -142,7 +143,19 @@ class OpenApiTest {
                 var _ = new EmbeddedGroup(folder, cluster, 1, "").start("ready")) {
             cluster.awaitInSync();
             check(cluster, "GET", "/cluster");
+            String shown;
+            String changed;
+            try (var _ = cluster.startBrokerNode(20, "broker, connectors", "")) {
+                Await.until(
+                        "the pool", () -> cluster.command(0, "connector pool").contains("1000"));
+                shown = check(cluster, "GET", "/connector-pool");
+                changed = check(cluster, "PUT", "/connector-pool", "{\"fallBack\": true}");
+            }
+            Await.until("no nodes", () -> !cluster.command(0, "connector pool").contains("1000"));
             return List.of(
+                    shown,
+                    changed,
+                    check(cluster, "DELETE", "/connector-pool"),
                     check(cluster, "GET", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
@@ -151,14 +164,20 @@ class OpenApiTest {
 
     private static String check(EmbeddedCluster cluster, String method, String path)
             throws Exception {
-        var request =
-                new Administration.Request(method, "/api/v1" + path, Map.of(), null, new byte[0]);
+        return check(cluster, method, path, "");
+    }
+
+    private static String check(EmbeddedCluster cluster, String method, String path, String json)
+            throws Exception {
+        byte[] body = json.getBytes(UTF_8);
+        String type = json.isEmpty() ? null : "application/json";
+        var request = new Administration.Request(method, "/api/v1" + path, Map.of(), type, body);
         Administration.Response response =
                 cluster.active().administration().handle(request).toCompletableFuture().get();
         JsonNode answer = LiveApi.JSON.readTree(response.body());
 
         assertThat(response.status()).as("%s", answer).isEqualTo(200);
-        return api.contract().check(method, path, new byte[0], 200, answer);
+        return api.contract().check(method, path, body, 200, answer);
     }
 
     private static void topics() {

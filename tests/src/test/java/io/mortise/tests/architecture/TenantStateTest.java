@@ -71,6 +71,7 @@ final class TenantStateTest {
                             "ClusterDefinitions",
                             "GlobalParameters",
                             "Installer",
+                            "PoolDefinition",
                             "RemoteClaims",
                             "RestoreMark"),
                     "stores only for other classes",

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +57,9 @@ class ConnectorPoolTest {
         pool.run("topic", "create", "orders", "--partitions", "4");
     }
 
-    private void createSink(String... settings) throws InterruptedException {
+    private void createSink(String name, String... settings) throws InterruptedException {
         pool.create(
-                "sink",
+                name,
                 "connector-jdbc",
                 "orders",
                 Stream.concat(
@@ -121,7 +122,7 @@ class ConnectorPoolTest {
 
     @Test
     void theTasksOfASinkSpreadOverTheNodesAndWaitWithoutThem() throws Exception {
-        createSink("tasks.max=4");
+        createSink("sink", "tasks.max=4");
         pool.create("file", "connector-file", "orders", "type=sink", "path=out");
         assertNewRowsArriveOnce();
         assertThat(pool.run("connector", "pool")).contains("there is no connector pool");
@@ -171,6 +172,7 @@ class ConnectorPoolTest {
         }
         int first = addNode();
         createSink(
+                "sink",
                 "connection.password=${file:password}",
                 "errors.tolerance=all",
                 "errors.deadletterqueue.topic.name=dead");
@@ -221,7 +223,7 @@ class ConnectorPoolTest {
         pool.dedicate(small);
         cluster.node(small).under("env", "MORTISE_JAVA_OPTS=-Xmx80m");
         int active = cluster.start().awaitInSync();
-        createSink();
+        createSink("sink");
         assertNewRowsArriveOnce();
         var device =
                 Mqtt5Client.builder().serverPort(cluster.node(active).mqttPort()).buildBlocking();
@@ -271,5 +273,47 @@ class ConnectorPoolTest {
     private void writeSecret(int index) throws IOException {
         Path secrets = cluster.node(index).data().resolveSibling("conf/secrets");
         Files.writeString(Files.createDirectories(secrets).resolve("password"), "secret");
+    }
+
+    /** Prints the active node's CPU for each record of a backlog, without and with a pool. */
+    @Test
+    @Tag("deep")
+    void measuresTheWorkOfTheActiveNode() throws Exception {
+        int records = 500_000;
+        String row = "{\"id\": %d, \"site\": \"hall 7\", \"celsius\": %d.5, \"ok\": true}";
+        postgres.execute("ALTER TABLE orders ADD site TEXT, ADD celsius REAL, ADD ok BOOLEAN");
+        try (var producer = producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int id = 0; id < records; id++) {
+                var _ = producer.send(new ProducerRecord<>("orders", row.formatted(id, id % 100)));
+            }
+            producer.commitTransaction();
+        }
+        var active = ProcessHandle.of(cluster.node(cluster.awaitActive()).pid()).orElseThrow();
+        for (int round = 0; round < 6; round++) {
+            if (round == 3) {
+                addNode();
+            }
+            for (String name : List.of("sink" + round, "query" + round)) {
+                Duration before = active.info().totalCpuDuration().orElseThrow();
+                if (name.startsWith("sink")) {
+                    createSink(name);
+                } else {
+                    pool.create(
+                            name,
+                            "connector-sql",
+                            "orders",
+                            "output.topic=" + name,
+                            "sql=SELECT payload.id FROM input WHERE payload.celsius > 90");
+                }
+                pool.awaitStatus(name, "\"written\":" + records);
+                Duration used = active.info().totalCpuDuration().orElseThrow().minus(before);
+                System.out.printf(
+                        "%s on %s: %d ns%n", name, pool.nodes(name), used.toNanos() / records);
+                pool.run("connector", "delete", name);
+            }
+        }
+        assertThat(postgres.rows("SELECT count(*) FROM orders")).containsExactly("3000000");
     }
 }

@@ -158,11 +158,17 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Starts a broker node and waits until it is ready. The caller closes it. */
     public EmbeddedBroker startBrokerNode(int number, String sections)
             throws IOException, InterruptedException {
+        return startBrokerNode(number, "broker", sections);
+    }
+
+    /** Like {@link #startBrokerNode(int, String)}, with roles that include {@code broker}. */
+    public EmbeddedBroker startBrokerNode(int number, String roles, String sections)
+            throws IOException, InterruptedException {
         EmbeddedBroker.Builder builder =
                 builder(data(number))
                         .config(
-                                "roles: [broker]\ncluster: {meta: [%s]%s}\n%s"
-                                        .formatted(peers(0), settings, sections));
+                                "roles: [%s]\ncluster: {meta: [%s]%s}\n%s"
+                                        .formatted(roles, peers(0), settings, sections));
         customizer.accept(number, builder);
         EmbeddedBroker node = builder.start();
         Await.until(
@@ -474,7 +480,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** Runs the command line against a node, and returns its output and its errors. */
-    String command(int id, String line) {
+    public String command(int id, String line) {
         List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
         words.addAll(List.of("--data", data(id).toString()));
         var output = new StringWriter();

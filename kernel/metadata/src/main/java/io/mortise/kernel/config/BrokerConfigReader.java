@@ -151,7 +151,7 @@ public final class BrokerConfigReader {
                             + roles
                             + " is not allowed; allowed: "
                             + ROLES
-                            + ", [broker], [connectors], [broker, connectors] or [journal]");
+                            + ", [connectors], [broker, connectors], [broker] or [journal]");
         }
         return Roles.ALL;
     }

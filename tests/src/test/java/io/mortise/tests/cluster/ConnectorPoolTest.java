@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -279,21 +280,24 @@ class ConnectorPoolTest {
     @Test
     @Tag("deep")
     void measuresTheWorkOfTheActiveNode() throws Exception {
-        int records = 500_000;
-        String row = "{\"id\": %d, \"site\": \"hall 7\", \"celsius\": %d.5, \"ok\": true}";
+        int records = 1_000_000;
         postgres.execute("ALTER TABLE orders ADD site TEXT, ADD celsius REAL, ADD ok BOOLEAN");
         try (var producer = producer()) {
             producer.initTransactions();
             producer.beginTransaction();
             for (int id = 0; id < records; id++) {
-                var _ = producer.send(new ProducerRecord<>("orders", row.formatted(id, id % 100)));
+                String row =
+                        "{\"id\": %d, \"site\": \"hall 7\", \"celsius\": %d.5, \"ok\": true}"
+                                .formatted(id, id % 100);
+                var _ = producer.send(new ProducerRecord<>("orders", row));
             }
             producer.commitTransaction();
         }
         var active = ProcessHandle.of(cluster.node(cluster.awaitActive()).pid()).orElseThrow();
         for (int round = 0; round < 6; round++) {
             if (round == 3) {
-                addNode();
+                String id = Integer.toString(pool.idOf(addNode()));
+                cluster.await("the pool", () -> pool.run("connector", "pool").contains(id));
             }
             for (String name : List.of("sink" + round, "query" + round)) {
                 Duration before = active.info().totalCpuDuration().orElseThrow();
@@ -307,13 +311,18 @@ class ConnectorPoolTest {
                             "output.topic=" + name,
                             "sql=SELECT payload.id FROM input WHERE payload.celsius > 90");
                 }
-                pool.awaitStatus(name, "\"written\":" + records);
+                cluster.await(
+                        "all records",
+                        () -> {
+                            TimeUnit.SECONDS.sleep(1); // The active node also answers this.
+                            return pool.status(name).path("written").asInt() == records;
+                        });
                 Duration used = active.info().totalCpuDuration().orElseThrow().minus(before);
                 System.out.printf(
                         "%s on %s: %d ns%n", name, pool.nodes(name), used.toNanos() / records);
                 pool.run("connector", "delete", name);
             }
         }
-        assertThat(postgres.rows("SELECT count(*) FROM orders")).containsExactly("3000000");
+        assertThat(postgres.rows("SELECT count(*) FROM orders")).containsExactly("6000000");
     }
 }

@@ -53,7 +53,7 @@ enum Scope {
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
                     GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild
-                    POST /remote/preview-loss; GET /connector-catalog/{name}
+                    POST /remote/preview-loss; GET,PUT,DELETE /connector-pool; GET /connector-catalog/{name}
                     POST /connector-catalog/{name}/install; POST /connector-catalog/{name}/uninstall
                     """,
                     "GET /connectors; GET /connector-plugins; GET /connector-catalog; GET"

@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
  * The components of a broker node.
  *
  * @param secretDirectories the folders with the files that settings may refer to
+ * @param runsConnectors true if the node has the role {@code connectors}
  * @param serving true from the start of the node's plugins until it begins to stop
  */
 public record BrokerNode(
@@ -26,4 +27,5 @@ public record BrokerNode(
         BorrowedSessions sessions,
         PeerLink peers,
         List<Path> secretDirectories,
+        boolean runsConnectors,
         BooleanSupplier serving) {}

@@ -16,7 +16,7 @@ import io.mortise.kernel.cluster.BrokerNodeBundles;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
-import io.mortise.kernel.config.ConnectorsConfig;
+import io.mortise.kernel.config.ConnectorsRole;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.link.NodeStream;
@@ -83,6 +83,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private static final Set<PluginKind> CONNECTORS = Set.of(PluginKind.CONNECTOR);
 
     private final Closings closings = new Closings();
+    private final ConnectorsRole connectorsRole;
     private final NodeCore core;
     private final Scheduler scheduler;
     private final ActiveNodeLink link;
@@ -112,8 +113,9 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private volatile boolean serving;
 
     /** Opens the node. Does not wait for the cluster. */
-    BrokerNodeLifecycle(BrokerOptions options, ClusterConfig cluster)
+    BrokerNodeLifecycle(BrokerOptions options, ClusterConfig cluster, ConnectorsRole connectorsRole)
             throws IOException, InterruptedException {
+        this.connectorsRole = connectorsRole;
         BrokerConfig settings = options.config();
         Clock clock = options.clock();
 
@@ -232,6 +234,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             sessions,
                             link.peers(),
                             options.secretDirectories(),
+                            runsConnectors(),
                             () -> serving && !stopping);
             core.services().all().forEach(it -> it.openBrokerNode(components));
             closings.push(link::leave);
@@ -292,11 +295,11 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     }
 
     private boolean runsConnectors() {
-        return core.config().connectors().role() != ConnectorsConfig.Role.NONE;
+        return connectorsRole != ConnectorsRole.NONE;
     }
 
     private boolean servesClients() {
-        return core.config().connectors().role() != ConnectorsConfig.Role.DEDICATED;
+        return connectorsRole != ConnectorsRole.DEDICATED;
     }
 
     /** Runs the cluster's plugins, and relays the listeners of the other protocols. Blocks. */

@@ -8,6 +8,7 @@ import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.ConnectorsRole;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.listener.InProcessDialer;
@@ -176,6 +177,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private @Nullable Path keys;
         private @Nullable BrokerConfig config;
         private @Nullable ConfigDirectory conf;
+        private ConnectorsRole connectorsRole = ConnectorsRole.NONE;
         private @Nullable UsersFile users;
         private @Nullable Path bundles;
         private Predicate<String> classPathPlugins = id -> true;
@@ -193,13 +195,16 @@ public final class EmbeddedBroker implements AutoCloseable {
         /** Uses this configuration instead of the defaults. */
         public Builder config(BrokerConfig value) {
             config = value;
+            connectorsRole = ConnectorsRole.NONE;
             return this;
         }
 
         /** Like {@link #config(BrokerConfig)}, from the text of a mortise.yaml. */
         public Builder config(String yaml) {
             try {
-                return config(BrokerConfigReader.read("mortise.yaml", yaml));
+                config(BrokerConfigReader.read("mortise.yaml", yaml));
+                connectorsRole = ConnectorsRole.of(yaml);
+                return this;
             } catch (ConfigException wrong) {
                 throw new IllegalArgumentException(wrong.getMessage(), wrong);
             }
@@ -211,7 +216,9 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public Builder config(ConfigDirectory directory) throws ConfigException {
             conf = directory;
-            return config(directory.config());
+            config(directory.config());
+            connectorsRole = ConnectorsRole.of(directory);
+            return this;
         }
 
         /**
@@ -347,7 +354,8 @@ public final class EmbeddedBroker implements AutoCloseable {
             ClusterConfig cluster = options.config().cluster();
             if (cluster != null) {
                 return cluster.brokerNode()
-                        ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
+                        ? new EmbeddedBroker(
+                                new BrokerNodeLifecycle(options, cluster, connectorsRole))
                         : new EmbeddedBroker(new MemberSupervisor(options));
             }
             var lifecycle = SingleNodeLifecycle.start(options, _ -> {});
@@ -403,6 +411,10 @@ public final class EmbeddedBroker implements AutoCloseable {
             try {
                 BrokerConfig chosen = config == null ? BrokerConfig.defaults() : config;
                 Features.installed().requireFor(chosen);
+                if (connectorsRole != ConnectorsRole.NONE) {
+                    Features.installed()
+                            .require(Features.CONNECTORS, "this node has the role connectors");
+                }
                 return new BrokerOptions(
                         data,
                         new RelativePaths(home, installation),

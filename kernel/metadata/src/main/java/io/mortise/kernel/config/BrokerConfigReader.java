@@ -65,8 +65,7 @@ public final class BrokerConfigReader {
         HeldMessagesConfig held = HeldMessagesConfig.read(root.section("heldMessages"));
         LogsConfig logs = LogsConfig.read(root.section("logs"));
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
-        ConnectorsConfig connectors =
-                ConnectorsConfig.read(root.section("connectors"), connectorsRole(root));
+        ConnectorsConfig connectors = ConnectorsConfig.read(root.section("connectors"));
         MonitoringConfig monitoring = MonitoringConfig.read(root.section("monitoring"));
         ClientsConfig clients = ClientsConfig.read(root.section("clients"));
         Section security = root.section("security");
@@ -154,16 +153,6 @@ public final class BrokerConfigReader {
                             + ", [connectors], [broker, connectors], [broker] or [journal]");
         }
         return Roles.ALL;
-    }
-
-    private static ConnectorsConfig.Role connectorsRole(Section root) throws ConfigException {
-        List<String> roles = root.list("roles", ROLES);
-        if (!roles.contains("connectors")) {
-            return ConnectorsConfig.Role.NONE;
-        }
-        return roles.contains("broker")
-                ? ConnectorsConfig.Role.SHARED
-                : ConnectorsConfig.Role.DEDICATED;
     }
 
     private static TopicPolicy topics(Section section) throws ConfigException {

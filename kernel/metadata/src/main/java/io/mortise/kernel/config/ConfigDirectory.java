@@ -39,9 +39,13 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
 
     /** Reads mortise.yaml and the environment, and uses defaults for settings that neither has. */
     public BrokerConfig config() throws ConfigException {
+        return BrokerConfigReader.read(file().toString(), root());
+    }
+
+    Yaml.Mapping root() throws ConfigException {
         String text = text(file());
         Yaml.Mapping written = Yaml.parse(file().toString(), text == null ? "" : text);
-        return BrokerConfigReader.read(file().toString(), settings().over(written));
+        return settings().over(written);
     }
 
     /** Returns the names of the environment variables that are settings. */

@@ -124,9 +124,6 @@ public final class Features {
         if (cluster != null && cluster.journal() != null) {
             require(JOURNAL, "this node has the role journal");
         }
-        if (config.connectors().role() != ConnectorsConfig.Role.NONE) {
-            require(CONNECTORS, "this node has the role connectors");
-        }
         if (cluster != null) {
             require(CLUSTER, "the configuration has a section 'cluster'");
         }

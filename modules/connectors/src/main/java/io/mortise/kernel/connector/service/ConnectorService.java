@@ -4,7 +4,6 @@ package io.mortise.kernel.connector.service;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.config.ConnectorsConfig;
 import io.mortise.kernel.connector.ConnectorHost;
 import io.mortise.kernel.connector.ConnectorPool;
 import io.mortise.kernel.connector.ConnectorRuntime;
@@ -178,7 +177,7 @@ public final class ConnectorService implements NodeService {
     @Override
     public void openBrokerNode(BrokerNode node) {
         NodeCore core = node.core();
-        if (core.config().connectors().role() == ConnectorsConfig.Role.NONE) {
+        if (!node.runsConnectors()) {
             return;
         }
         var opened =

@@ -43,6 +43,13 @@ final class ReferencePagesTest {
         }
     }
 
+    @Test
+    void systems() throws IOException {
+        var systems = new SystemsReference(ROOT);
+        assertCurrent("systems.md", systems.page());
+        assertThat(ROOT.resolve("README.md")).content().contains(systems.numbers());
+    }
+
     private static void assertCurrent(String name, ReferencePage page) throws IOException {
         Path file = ROOT.resolve("docs/reference").resolve(name);
         if (Boolean.parseBoolean(System.getenv(WRITE))) {

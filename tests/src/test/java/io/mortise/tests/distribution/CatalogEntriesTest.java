@@ -23,7 +23,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Every entry of the catalogue installs, and its connectors get as far as connecting. */
+/**
+ * Every entry of the catalogue installs, and its connectors get as far as connecting. Camel's
+ * entries are left to the deep {@code KameletStartsTest} and {@code ConnectorCrashesTest}.
+ */
 @Tag("system")
 class CatalogEntriesTest {
     private static final String HOST = "connector-kafka-connect";
@@ -52,6 +55,9 @@ class CatalogEntriesTest {
             List<String> connectors = new ArrayList<>();
             for (JsonNode entry : entries) {
                 String name = entry.path("name").asText();
+                if (name.startsWith("camel-")) {
+                    continue;
+                }
                 assertThat(broker.command("connector", "install", name, "--from", jars))
                         .contains("is installed");
                 for (JsonNode type : entry.path("types")) {

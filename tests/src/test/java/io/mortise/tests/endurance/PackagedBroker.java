@@ -48,7 +48,8 @@ final class PackagedBroker implements AutoCloseable {
 
     /** Starts it with what users bring for these routes, and without any connector plugin. */
     PackagedBroker(Path directory, List<Route> routes) throws Exception {
-        boolean connect = routes.stream().anyMatch(it -> it.archive() != null);
+        boolean connect =
+                routes.stream().anyMatch(it -> it.archive() != null || it.entry() != null);
         process =
                 new BrokerProcess(
                         directory,
@@ -74,6 +75,9 @@ final class PackagedBroker implements AutoCloseable {
         Path folder = data().resolve(route.plugin());
         if (route.archive() != null) {
             ConnectorArchive.drop(route.archive(), folder);
+        } else if (route.entry() != null) {
+            String jars = ConnectorArchive.catalogJars().toString();
+            command("connector", "install", route.entry(), "--from", jars);
         } else if (route.server() == Server.MYSQL) {
             copy(jar(com.mysql.cj.jdbc.Driver.class), folder.resolve("drivers"));
         } else if (route.server() == Server.MARIADB) {
@@ -94,6 +98,24 @@ final class PackagedBroker implements AutoCloseable {
 
     Path data() {
         return process.data();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    String bootstrap() {
+        return process.bootstrap();
+    }
+
+    String command(String... words) throws IOException {
+        return process.command(words);
+    }
+
+    /** Kills the broker, and starts it again. */
+    void crash() throws IOException, InterruptedException {
+        process.kill();
+        process.start();
     }
 
     int mqttPort() {

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
  */
 final class Pipeline {
     private static final Pattern NUMBER = Pattern.compile("#(\\d+)#x");
+    private static final String WRITTEN = "written";
     private static final String PADDING = "x".repeat(1_000);
 
     private final PackagedBroker broker;
@@ -102,6 +103,22 @@ final class Pipeline {
             system.write(name, values);
         }
         fed += count;
+    }
+
+    /** Feeds records, and returns as soon as the connector has carried the first of them. */
+    void feedUntilMoving(int count, Instant deadline) throws Exception {
+        long before = status().required(WRITTEN).asLong();
+        feed(count);
+        while (status().required(WRITTEN).asLong() == before) {
+            pause(deadline, "carries nothing", 10);
+        }
+    }
+
+    void awaitState(String state, Instant deadline) throws Exception {
+        for (JsonNode now = status(); !now.path("state").asText().equals(state); now = status()) {
+            assertThat(Instant.now()).as("%s is not %s: %s", name, state, now).isBefore(deadline);
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
     }
 
     JsonNode status() throws Exception {

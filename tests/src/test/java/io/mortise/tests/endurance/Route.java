@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param missesStall true if the connector cannot tell a stalled server from an idle one
  * @param topic where a source's records arrive, if that is not NAME
  * @param archive the beginning of the file name of a Kafka Connect connector
+ * @param entry the entry of the catalogue that has the connector
  * @param settings NAME stands for the name of the connector and of its table, queue or folder in
  *     the server, and PORT for the server's port
  */
@@ -41,6 +42,7 @@ record Route(
         boolean missesStall,
         @Nullable String topic,
         @Nullable String archive,
+        @Nullable String entry,
         Map<String, String> settings) {
 
     /** Those in whose names the regular expression of {@code mortise.routes} is found. */
@@ -57,12 +59,24 @@ record Route(
             for (Path folder : folders.sorted().toList()) {
                 Path file = folder.resolve("src/test/routes.yaml");
                 if (Files.exists(file)) {
-                    Object entries = new Yaml().load(Files.readString(file));
-                    routes.addAll(List.of(new ObjectMapper().convertValue(entries, Route[].class)));
+                    routes.addAll(read(file));
                 }
             }
         }
         return routes;
+    }
+
+    /** Returns the routes of Kamelets and further servers, which {@link #all} omits. */
+    static List<Route> crashOnly() throws IOException {
+        return read(
+                Path.of(
+                        System.getProperty("mortise.root"),
+                        "tests/src/test/resources/crash-routes.yaml"));
+    }
+
+    private static List<Route> read(Path file) throws IOException {
+        Object entries = new Yaml().load(Files.readString(file));
+        return List.of(new ObjectMapper().convertValue(entries, Route[].class));
     }
 
     boolean isSink() {

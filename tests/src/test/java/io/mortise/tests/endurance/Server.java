@@ -31,7 +31,17 @@ public enum Server {
     KAFKA,
     PULSAR,
     MINIO,
-    ICEBERG;
+    ICEBERG,
+    ARTEMIS,
+    ARTEMIS_AMQP,
+    ACTIVEMQ,
+    SFTP,
+    FTP,
+    SMTP,
+    QUESTDB,
+    CASSANDRA,
+    VALKEY,
+    VICTORIA_METRICS;
 
     private final List<Mode> modes;
 
@@ -45,6 +55,7 @@ public enum Server {
 
     /** Starts a new one, which the caller closes. */
     public OtherSystem start(Path brokerData) throws Exception {
+        Path beside = brokerData.resolveSibling("servers");
         return switch (this) {
             case NONE -> new NoSystem();
             case FILES -> new FolderSystem(brokerData.resolve("connector-file"));
@@ -61,6 +72,15 @@ public enum Server {
             case PULSAR -> ofModule("pulsar", "PulsarSystem");
             case MINIO -> ofModule("s3", "S3System");
             case ICEBERG -> new IcebergSystem(brokerData);
+            case ARTEMIS, ARTEMIS_AMQP -> JmsSystem.artemis(beside);
+            case ACTIVEMQ -> JmsSystem.activeMq(beside);
+            case SFTP -> FileServerSystem.sftp(beside);
+            case FTP -> FileServerSystem.ftp(beside);
+            case SMTP -> new SmtpSystem(beside);
+            case QUESTDB -> new QuestDbSystem(beside);
+            case CASSANDRA -> new CassandraSystem(beside);
+            case VALKEY -> new ValkeySystem(beside);
+            case VICTORIA_METRICS -> new VictoriaMetricsSystem(beside);
         };
     }
 

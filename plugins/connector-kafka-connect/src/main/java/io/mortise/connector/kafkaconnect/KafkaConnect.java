@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect;
 
+import io.mortise.connector.kafkaconnect.camel.Kamelets;
 import io.mortise.connector.kafkaconnect.plugin.PluginFolders;
 import io.mortise.connector.kafkaconnect.plugin.PluginFolders.Found;
 import io.mortise.connector.kafkaconnect.task.RunningConnectors;
@@ -28,6 +29,7 @@ import java.util.Set;
 /** Entry point of the plugin, which provides the connectors found in {@code plugin.path}. */
 public final class KafkaConnect implements ConnectorProvider {
     private final RunningConnectors running = new RunningConnectors();
+    private final Kamelets kamelets = new Kamelets();
     private @Nullable PluginFolders folders;
 
     @Override
@@ -67,7 +69,10 @@ public final class KafkaConnect implements ConnectorProvider {
 
     @Override
     public List<Connector> connectors() {
-        return folders().connectors().stream().map(found -> hosted(found, Set.of())).toList();
+        List<Connector> all = new ArrayList<>();
+        folders().connectors().forEach(found -> all.add(hosted(found, Set.of())));
+        all.addAll(kamelets.connectors(folders().plugins()));
+        return all;
     }
 
     private PluginFolders folders() {
@@ -108,8 +113,15 @@ public final class KafkaConnect implements ConnectorProvider {
         }
         String version = settings.getOrDefault(ConnectSettings.VERSION, "").strip();
         return meant.isEmpty()
-                ? null
+                ? kamelet(name.strip())
                 : hosted(inVersion(meant.getFirst(), version), settings.keySet());
+    }
+
+    private @Nullable Connector kamelet(String type) {
+        return kamelets.connectors(folders().plugins()).stream()
+                .filter(it -> it.name().equals(type))
+                .findFirst()
+                .orElse(null);
     }
 
     private static boolean isCalled(Class<?> type, String name) {

@@ -3,7 +3,7 @@
 /**
  * Hosts unmodified Kafka Connect connectors. {@code plugin} finds and loads them, {@code record}
  * converts and transforms records, {@code task} runs them, and {@code rest} serves Kafka Connect's
- * REST API.
+ * REST API. {@code camel} runs the Kamelets of Apache Camel.
  */
 @NullMarked
 package io.mortise.connector.kafkaconnect;

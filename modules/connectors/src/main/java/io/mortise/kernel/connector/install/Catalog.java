@@ -30,6 +30,7 @@ record Catalog(List<Entry> entries, Lock lock) {
     /**
      * Something that is installed as a whole.
      *
+     * @param system the external system that it reaches, for the list of systems in the manual
      * @param plugins the plugins that load its jars
      * @param types the connector types that it adds; a driver adds none
      * @param verification "tested" against a real server, or "starts only"
@@ -38,6 +39,7 @@ record Catalog(List<Entry> entries, Lock lock) {
      */
     record Entry(
             String name,
+            String system,
             String description,
             List<String> plugins,
             List<Type> types,

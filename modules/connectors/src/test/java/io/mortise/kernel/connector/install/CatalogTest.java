@@ -40,6 +40,7 @@ class CatalogTest {
         assertThat(catalog.entries()).hasSizeLessThanOrEqualTo(MAX_ENTRIES);
         for (Entry entry : catalog.entries()) {
             assertThat(entry.name()).matches("[a-z][a-z0-9-]*");
+            assertThat(entry.system()).isNotBlank();
             assertThat(entry.description()).isNotBlank();
             assertThat(entry.verification()).isIn("tested", "starts only");
             assertThat(entry.types())

@@ -104,7 +104,11 @@ class InstallerTest {
         List<String> plugins = List.of("connector-jdbc");
         return new Catalog(
                 entries.keySet().stream()
-                        .map(it -> new Entry(it, "", plugins, List.of(), "", List.of(), List.of()))
+                        .map(
+                                it ->
+                                        new Entry(
+                                                it, "", "", plugins, List.of(), "", List.of(),
+                                                List.of()))
                         .toList(),
                 new Catalog.Lock(resolutions, jars));
     }

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Translates the exceptions of hosted connectors into those that the broker handles. */
-final class Failures {
+public final class Failures {
 
     private static final int MAX_CAUSES = 5;
 
@@ -90,7 +90,7 @@ final class Failures {
     }
 
     /** Joins the messages of an exception and its causes, without repetitions. */
-    static String describe(Throwable thrown) {
+    public static String describe(Throwable thrown) {
         List<String> said = new ArrayList<>();
         Throwable cause = thrown;
         while (cause != null && said.size() < MAX_CAUSES) {

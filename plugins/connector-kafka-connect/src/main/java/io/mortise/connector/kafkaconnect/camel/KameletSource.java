@@ -1,0 +1,219 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafkaconnect.camel;
+
+import static io.mortise.connector.kafkaconnect.camel.Reflection.call;
+import static io.mortise.connector.kafkaconnect.camel.Reflection.get;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
+import io.mortise.connector.kafkaconnect.task.Failures;
+import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.SourceTask;
+import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.record.Header;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Receives messages from a Kamelet, one at a time. Camel's consumer thread waits in the route until
+ * the broker has committed the record. The listed Kamelets acknowledge or delete a message only
+ * after its route has ended without an exception, so none is lost.
+ */
+final class KameletSource extends KameletConnector implements SourceConnector {
+    private static final String TOPIC = "topic";
+    private static final int MAX_VALUE_BYTES = 16 << 20;
+    private static final long POLL_MILLIS = 500;
+
+    /**
+     * How long after a stop a message that was not stored is held back. Otherwise the server could
+     * deliver it again and again while the consumer stops, and discard it as undeliverable.
+     */
+    private static final long RELEASE_DELAY_MILLIS = 1_500;
+
+    KameletSource(ConnectPlugin plugin, Kamelet kamelet) {
+        super(plugin, kamelet);
+    }
+
+    @Override
+    public List<Setting> settings() {
+        List<Setting> settings = new ArrayList<>(super.settings());
+        settings.add(Setting.text(TOPIC, "the topic that receives the messages").need());
+        return settings;
+    }
+
+    @Override
+    public SourceTask task(TaskContext context) {
+        return new Task(context);
+    }
+
+    private record Delivery(SourceRecord record, CompletableFuture<Boolean> stored) {}
+
+    /** The state that Camel's threads share with the task between one start and its stop. */
+    private final class Receiver {
+        private final String topic;
+
+        /** Has at most one element for each consumer thread. */
+        private final BlockingQueue<Delivery> deliveries = new LinkedBlockingQueue<>();
+
+        private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        private final CompletableFuture<Exception> failure = new CompletableFuture<>();
+
+        Receiver(String topic) {
+            this.topic = topic;
+        }
+
+        /** Returns the route's end, and the beans to which consumers report their failures. */
+        Map<String, Object> beans() {
+            Map<String, Object> beans = new HashMap<>();
+            bind(beans, "receiver", "org.apache.camel.Processor", it -> receive(it[0]));
+            bind(beans, "exceptionHandler", "org.apache.camel.spi.ExceptionHandler", this::report);
+            bind(beans, "exceptionListener", "jakarta.jms.ExceptionListener", this::report);
+            bind(beans, "errorHandler", "org.springframework.util.ErrorHandler", this::refuse);
+            return beans;
+        }
+
+        private void bind(
+                Map<String, Object> beans, String name, String type, Reflection.Handler handler) {
+            Class<?> found = plugin.find(type);
+            if (found != null) {
+                beans.put(name, Reflection.implement(found, handler));
+            }
+        }
+
+        /** Fails the task at a JMS message that Camel cannot read. Retries would use it up. */
+        private void refuse(Object[] arguments) throws Exception {
+            failure.complete(
+                    new IllegalStateException(Failures.describe((Throwable) arguments[0])));
+            holdBack();
+        }
+
+        private void holdBack() throws Exception {
+            stopped.get();
+            TimeUnit.MILLISECONDS.sleep(RELEASE_DELAY_MILLIS);
+        }
+
+        private void report(Object[] arguments) {
+            if (arguments[arguments.length - 1] instanceof Throwable thrown) {
+                failure.complete(CamelRoute.retriable(thrown));
+            }
+        }
+
+        private void receive(Object exchange) throws Exception {
+            var stored = new CompletableFuture<Boolean>();
+            try {
+                deliveries.add(new Delivery(record(get(exchange, "getMessage")), stored));
+            } catch (IOException interruptedTransfer) {
+                failure.complete(CamelRoute.retriable(interruptedTransfer));
+            } catch (Exception unreadable) {
+                failure.complete(unreadable);
+            }
+            CompletableFuture.anyOf(stored, stopped).get();
+            if (!stored.isDone()) {
+                holdBack();
+                throw new IOException("the connector stopped before the message was stored");
+            }
+        }
+
+        private SourceRecord record(Object message) throws Exception {
+            Map<?, ?> all = (Map<?, ?>) get(message, "getHeaders");
+            List<Header> headers = new ArrayList<>();
+            all.forEach(
+                    (name, value) -> {
+                        if (!name.toString().matches("(?is)camel.*")
+                                && (value instanceof String
+                                        || value instanceof Number
+                                        || value instanceof Boolean)) {
+                            headers.add(new Header(name.toString(), bytes(value)));
+                        }
+                    });
+            Object key = all.get(kamelet.review("keyHeader").asText());
+            return new SourceRecord(
+                    topic, -1, -1, key == null ? null : bytes(key), value(message), headers, null);
+        }
+    }
+
+    private static byte[] bytes(Object value) {
+        return value.toString().getBytes(UTF_8);
+    }
+
+    private static byte @Nullable [] value(Object message) throws Exception {
+        if (call(message, "getBody") == null) {
+            return null;
+        }
+        try (var body = (InputStream) call(message, "getBody", InputStream.class)) {
+            byte[] value = body == null ? null : body.readNBytes(MAX_VALUE_BYTES + 1);
+            if (value == null || value.length > MAX_VALUE_BYTES) {
+                throw new IllegalStateException(
+                        "the next message exceeds 16 MiB, or is neither text nor bytes: remove it"
+                                + " from the server and restart the connector");
+            }
+            return value;
+        }
+    }
+
+    private final class Task implements SourceTask {
+        private final TaskContext context;
+        private @Nullable Receiver receiver;
+        private @Nullable CamelRoute route;
+        private @Nullable Delivery polled;
+
+        Task(TaskContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void start(Map<String, String> positions) throws Exception {
+            receiver = new Receiver(context.settings().text(TOPIC));
+            route = new CamelRoute(plugin);
+            route.start(kamelet, context.settings(), receiver.beans());
+        }
+
+        @Override
+        public List<SourceRecord> poll() throws Exception {
+            Receiver current = requireNonNull(receiver);
+            if (current.failure.isDone()) {
+                throw current.failure.get();
+            }
+            polled = current.deliveries.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return polled == null ? List.of() : List.of(polled.record());
+        }
+
+        @Override
+        public void committed(List<SourceRecord> records) {
+            if (polled != null && !records.isEmpty()) {
+                polled.stored().complete(true);
+            }
+        }
+
+        @Override
+        public void stop() {
+            try (CamelRoute _ = route) {
+                route = null;
+                if (receiver != null) {
+                    receiver.stopped.complete(true);
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            stop();
+        }
+    }
+}

@@ -1,0 +1,464 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The Kamelets that each entry of the catalogue offers, by connector type. docs/internals/catalog.md explains the
+# members, and what to check before a Kamelet or a setting is added.
+
+patterns:
+  - &name '[\w.-]+'
+  - &optionalName '[\w.-]*'
+  - &number '\d+'
+  - &flag 'true|false'
+  - &user '[\w.@+-]+'
+  - &optionalUser '[\w.@+-]*'
+  - &secret '.+'
+  - &optionalSecret '.*'
+  - &base64 '[\w+/=]+'
+  - &directory '[\w./-]+'
+  - &destination '[\w.:/-]+'
+  - &destinationType 'queue|topic'
+  - &hostAndPort '[\w.-]+:\d+'
+  - &address '[\w.@-]+'
+  - &optionalEndpoint '(https?://[\w.-]+(:\d+)?)?'
+  # A query that begins otherwise could name a file.
+  - &sql '(?i)(INSERT|MERGE) [\w .,()=:@''*-]+'
+  - &notJson 'Json(Parse|EOF)Exception|MismatchedInputException'
+
+camel-artemis:
+  artemis-sink:
+    kamelet: jms-pooled-apache-artemis-sink
+    tested: true
+    body: text or bytes
+    settings:
+      brokerURL: 'tcp://[\w.-]+:\d+(\?sslEnabled=true)?'
+      destinationType: *destinationType
+      destinationName: *destination
+      username: *optionalUser
+      password: *optionalSecret
+    set:
+      /definition/properties/password/format: password
+      /template/beans/1/destroyMethod: stop
+  artemis-source:
+    kamelet: jms-pooled-apache-artemis-source
+    tested: true
+    settings:
+      brokerURL: 'tcp://[\w.-]+:\d+(\?sslEnabled=true)?'
+      destinationName: *destination
+      username: *optionalUser
+      password: *optionalSecret
+    set:
+      /definition/properties/password/format: password
+      /template/beans/0/properties/deserializationDenyList: '*'
+    endpoint: &jmsSource
+      # The pool would not report a lost connection, and one consumer needs none.
+      connectionFactory: '#bean:{{connectionFactoryBean}}'
+      # By default, a message is acknowledged before its route runs.
+      acknowledgementModeName: CLIENT_ACKNOWLEDGE
+      disableReplyTo: true
+      testConnectionOnStartup: true
+      exceptionListener: '#bean:exceptionListener'
+      errorHandler: '#bean:errorHandler'
+
+# Camel has no Kamelets for ActiveMQ Classic, and those for AMQP 1.0 lack logins and a pool.
+camel-activemq:
+  activemq-sink:
+    kamelet: jms-pooled-apache-artemis-sink
+    tested: true
+    body: text or bytes
+    settings:
+      brokerURL: '(tcp|ssl)://[\w.-]+:\d+'
+      destinationType: *destinationType
+      destinationName: *directory
+      username: *optionalUser
+      password: *optionalSecret
+    set: &activemq
+      /definition/title: ActiveMQ Classic
+      /definition/properties/password/format: password
+      /template/beans/1/destroyMethod: stop
+      /template/beans/0/type: '#class:org.apache.activemq.ActiveMQConnectionFactory'
+      /template/beans/0/properties:
+        brokerURL: '{{brokerURL}}'
+        userName: '{{?username}}'
+        password: '{{?password}}'
+        # No class may be deserialized.
+        trustedPackages: '#class:java.util.ArrayList'
+  activemq-source:
+    kamelet: jms-pooled-apache-artemis-source
+    tested: true
+    settings:
+      brokerURL: '(tcp|ssl)://[\w.-]+:\d+'
+      destinationName: *directory
+      username: *optionalUser
+      password: *optionalSecret
+    set: *activemq
+    endpoint: *jmsSource
+
+camel-amqp10:
+  amqp10-sink:
+    kamelet: jms-pooled-apache-artemis-sink
+    tested: true
+    body: text or bytes
+    settings:
+      brokerURL: 'amqps?://[\w.-]+:\d+'
+      destinationType: *destinationType
+      destinationName: *destination
+      username: *optionalUser
+      password: *optionalSecret
+    set: &amqp10
+      /definition/title: AMQP 1.0
+      /definition/properties/password/format: password
+      /template/beans/1/destroyMethod: stop
+      /template/beans/0/type: '#class:org.apache.qpid.jms.JmsConnectionFactory'
+      /template/beans/0/properties:
+        remoteURI: '{{brokerURL}}?jms.deserializationPolicy.denyList=*'
+        username: '{{?username}}'
+        password: '{{?password}}'
+  amqp10-source:
+    kamelet: jms-pooled-apache-artemis-source
+    tested: true
+    settings:
+      brokerURL: 'amqps?://[\w.-]+:\d+'
+      destinationName: *destination
+      username: *optionalUser
+      password: *optionalSecret
+    set: *amqp10
+    endpoint: *jmsSource
+
+camel-sftp:
+  sftp-sink:
+    tested: true
+    idHeader: file
+    settings: &sftp
+      connectionHost: *name
+      connectionPort: *number
+      directoryName: *directory
+      username: *user
+      password: *optionalSecret
+      privateKeyUri: '(base64:[\w+/=]+)?'
+      knownHosts: '[\w .,:|@\[\]+/=*-]+'
+    set:
+      /definition/properties/privateKeyUri: &privateKey
+        description: The private key without a passphrase, as base64:CONTENT-IN-BASE64.
+        format: password
+      /definition/properties/knownHosts: &knownHosts
+        description: The server's line of a known_hosts file, as ssh-keyscan prints it.
+    endpoint:
+      knownHosts: RAW({{knownHosts}})
+      strictHostKeyChecking: 'yes'
+      useUserKnownHostsFile: false
+      preferredAuthentications: publickey,password
+      maximumReconnectAttempts: 0
+      stepwise: false
+      tempPrefix: .
+  sftp-source:
+    tested: true
+    keyHeader: CamelFileName
+    settings: *sftp
+    set:
+      /definition/properties/privateKeyUri: *privateKey
+      /definition/properties/knownHosts: *knownHosts
+      /template/from/steps: [to: 'kamelet:sink']
+    endpoint:
+      knownHosts: RAW({{knownHosts}})
+      strictHostKeyChecking: 'yes'
+      useUserKnownHostsFile: false
+      preferredAuthentications: publickey,password
+      maximumReconnectAttempts: 0
+      stepwise: false
+      streamDownload: true
+      delete: true
+      idempotent: false
+      maxMessagesPerPoll: 1000
+      throwExceptionOnConnectFailed: true
+      exceptionHandler: '#bean:exceptionHandler'
+
+camel-ftp:
+  ftp-sink:
+    tested: true
+    idHeader: file
+    settings: &ftp
+      connectionHost: *name
+      connectionPort: *number
+      directoryName: *directory
+      username: *name
+      password: *secret
+    endpoint:
+      passiveMode: true
+      binary: true
+      maximumReconnectAttempts: 0
+      stepwise: false
+      tempPrefix: .
+  ftp-source:
+    tested: true
+    keyHeader: CamelFileName
+    settings: *ftp
+    set:
+      /template/from/steps: [to: 'kamelet:sink']
+    endpoint:
+      passiveMode: true
+      binary: true
+      maximumReconnectAttempts: 0
+      stepwise: false
+      # Not streamDownload: Camel would learn of a broken transfer only after the record is stored.
+      filterFile: '${file:size} <= 16777216'
+      delete: true
+      idempotent: false
+      maxMessagesPerPoll: 1000
+      throwExceptionOnConnectFailed: true
+      exceptionHandler: '#bean:exceptionHandler'
+
+camel-smtp:
+  smtp-sink:
+    kamelet: mail-sink
+    tested: true
+    body: text
+    settings:
+      connectionHost: *name
+      connectionPort: *number
+      startTls: *flag
+      username: *optionalUser
+      password: *optionalSecret
+      from: *address
+      to: '[\w.@,-]+'
+      subject: '[\p{L}\w .,:-]+'
+    set:
+      /definition/properties/startTls: {type: boolean, default: true, description: Requires STARTTLS.}
+    endpoint:
+      username: '{{?username}}'
+      password: '{{?password}}'
+      contentType: text/plain; charset=UTF-8
+      mail.smtp.starttls.enable: '{{startTls}}'
+      mail.smtp.starttls.required: '{{startTls}}'
+
+camel-ibm-mq:
+  ibm-mq-sink:
+    kamelet: jms-ibm-mq-sink
+    body: text or bytes
+    settings:
+      serverName: *name
+      serverPort: *number
+      queueManager: *name
+      channel: *name
+      destinationType: *destinationType
+      destinationName: *name
+      username: *user
+      password: *secret
+      sslCipherSuite: *optionalName
+
+camel-cassandra:
+  cassandra-sink:
+    tested: true
+    body: text
+    rejects: *notJson
+    settings:
+      connectionHost: *name
+      connectionPort: *number
+      datacenter: *name
+      keyspace: *name
+      username: *optionalUser
+      password: *optionalSecret
+      query: '(?i)(INSERT|UPDATE) [\w .,()=?''-]+'
+      jsonPayload: *flag
+    set:
+      /definition/properties/datacenter: {default: datacenter1, description: The local data center.}
+    endpoint: {datacenter: '{{datacenter}}', consistencyLevel: LOCAL_QUORUM}
+
+camel-couchbase:
+  couchbase-sink:
+    body: text
+    idHeader: CCB_ID
+    settings:
+      protocol: 'https?'
+      couchbaseHostname: *name
+      couchbasePort: *number
+      bucket: *name
+      username: *user
+      password: *secret
+    # The Kamelet's own ids begin again at every start.
+    endpoint: {autoStartIdForInserts: false}
+
+camel-infinispan:
+  infinispan-sink:
+    body: text or bytes
+    idHeader: key
+    settings:
+      hosts: *hostAndPort
+      cacheName: *name
+      username: *user
+      password: *secret
+      saslMechanism: 'PLAIN|DIGEST-[\w-]+|SCRAM-[\w-]+'
+
+camel-slack:
+  slack-sink:
+    body: text
+    settings: {channel: *name, webhookUrl: 'https://hooks\.slack\.com/[\w/]+'}
+
+camel-telegram:
+  telegram-sink:
+    body: text
+    settings: {authorizationToken: '[\w:-]+', chatId: '[\w@-]+'}
+
+camel-salesforce:
+  salesforce-sink:
+    kamelet: salesforce-create-sink
+    settings:
+      loginUrl: 'https://[\w.-]+(:\d+)?'
+      sObjectName: *name
+      clientId: *name
+      clientSecret: *secret
+      userName: *user
+      password: *secret
+
+camel-snowflake:
+  snowflake-sink:
+    body: text
+    rejects: *notJson
+    settings:
+      instanceUrl: '[\w.-]+\.snowflakecomputing\.com'
+      databaseName: *name
+      username: *user
+      password: *secret
+      query: *sql
+    set:
+      /definition/properties/query/description: &query An INSERT or MERGE, in which :@NAME stands for a member of the JSON value.
+      /template/beans/1/properties/loginTimeout: 30
+    endpoint: &sqlEndpoint {placeholder: '@'}
+
+camel-aws-redshift:
+  aws-redshift-sink:
+    body: text
+    rejects: *notJson
+    settings: {serverName: *name, serverPort: *number, databaseName: *name, username: *user, password: *secret, query: *sql}
+    set:
+      /definition/properties/query/description: *query
+      /template/beans/1/destroyMethod: close
+    endpoint: *sqlEndpoint
+
+# These use the Kamelet for PostgreSQL with another URL and driver.
+camel-questdb:
+  questdb-sink:
+    kamelet: postgresql-sink
+    tested: true
+    body: text
+    rejects: *notJson
+    settings: {serverName: *name, serverPort: *number, username: *user, password: *secret, query: *sql}
+    set:
+      /definition/title: QuestDB
+      /definition/properties/serverPort/default: 8812
+      /definition/properties/query/description: *query
+      /template/beans/1/destroyMethod: close
+      /template/beans/1/properties/url: 'jdbc:postgresql://{{serverName}}:{{serverPort}}/qdb?socketTimeout=60'
+    endpoint: *sqlEndpoint
+
+camel-firebird:
+  firebird-sink:
+    kamelet: postgresql-sink
+    body: text
+    rejects: *notJson
+    settings: {serverName: *name, serverPort: *number, databaseName: *directory, username: *user, password: *secret, query: *sql}
+    set:
+      /definition/title: Firebird
+      /definition/properties/serverPort/default: 3050
+      /definition/properties/query/description: *query
+      /template/beans/1/destroyMethod: close
+      /template/beans/1/properties/url: 'jdbc:firebird://{{serverName}}:{{serverPort}}/{{databaseName}}?encoding=UTF8&soTimeout=60000'
+      /template/beans/1/properties/driverClassName: org.firebirdsql.jdbc.FBDriver
+    endpoint: *sqlEndpoint
+
+camel-sap-hana:
+  sap-hana-sink:
+    kamelet: postgresql-sink
+    body: text
+    rejects: *notJson
+    settings: {serverName: *name, serverPort: *number, username: *user, password: *secret, query: *sql}
+    set:
+      /definition/title: SAP HANA
+      /definition/properties/serverPort/default: 30015
+      /definition/properties/query/description: *query
+      /template/beans/1/destroyMethod: close
+      /template/beans/1/properties/url: 'jdbc:sap://{{serverName}}:{{serverPort}}'
+      /template/beans/1/properties/driverClassName: com.sap.db.jdbc.Driver
+    endpoint: *sqlEndpoint
+
+camel-trino:
+  trino-sink:
+    kamelet: postgresql-sink
+    body: text
+    rejects: *notJson
+    settings: {serverName: *name, serverPort: *number, username: *user, password: *optionalSecret, query: *sql}
+    set:
+      /definition/title: Trino
+      /definition/properties/serverPort/default: 8080
+      /definition/properties/query/description: *query
+      /template/beans/1/destroyMethod: close
+      /template/beans/1/properties/url: 'jdbc:trino://{{serverName}}:{{serverPort}}'
+      /template/beans/1/properties/driverClassName: io.trino.jdbc.TrinoDriver
+      /template/beans/1/properties/password: '{{?password}}'
+    endpoint: *sqlEndpoint
+
+camel-fhir:
+  fhir-sink:
+    body: text
+    rejects: DataFormatException
+    settings: {serverUrl: 'https?://[\w.-]+(:\d+)?[\w./-]*', username: *optionalUser, password: *optionalSecret, accessToken: *optionalSecret}
+    set:
+      /definition/properties/apiName/default: create
+      /definition/properties/methodName/default: resource
+
+# Keys are required, because a client without them would use the credentials of the broker's machine.
+camel-aws-dynamodb:
+  aws-dynamodb-sink:
+    kamelet: aws-ddb-sink
+    body: text
+    settings: {table: *name, region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+    set:
+      # The Kamelet has a syntax that Camel 4.18 no longer reads.
+      /template/from/steps/1: {transformDataType: {toType: 'aws2-ddb:application-json'}}
+
+camel-aws-eventbridge:
+  aws-eventbridge-sink:
+    body: text
+    settings: {eventbusNameOrArn: *destination, resourcesArn: *destination, eventSource: *name, detailType: *name,
+               region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+
+camel-aws-firehose:
+  aws-firehose-sink:
+    kamelet: aws-kinesis-firehose-sink
+    settings: {streamName: *name, region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+
+camel-aws-kinesis:
+  aws-kinesis-sink:
+    idHeader: partition
+    settings: {stream: *name, region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+
+camel-aws-lambda:
+  aws-lambda-sink:
+    body: text
+    settings: {function: *name, region: *name, accessKey: *name, secretKey: *base64}
+    endpoint: {operation: invokeFunction}
+
+camel-aws-sqs:
+  aws-sqs-sink:
+    body: text
+    settings: {queueNameOrArn: *destination, region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+
+camel-azure-blob:
+  azure-blob-sink:
+    kamelet: azure-storage-blob-sink
+    idHeader: file
+    settings: {accountName: '\w+', containerName: *name, accessKey: *base64}
+
+camel-azure-eventhubs:
+  azure-eventhubs-sink:
+    settings: {namespaceName: *name, eventhubName: *name, sharedAccessName: *name, sharedAccessKey: *base64}
+
+camel-google-pubsub:
+  google-pubsub-sink:
+    settings: {projectId: *name, destinationName: *name, serviceAccountKey: *base64}
+    set:
+      /definition/properties/serviceAccountKey/format: password

@@ -1,0 +1,24 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The systems that the shipped plugins reach, for docs/reference/systems.md: the page in docs/connectors, the directions,
+# and the server against which ConnectorCrashesTest or TimeSeriesSinksTest runs, if there is one.
+Amazon S3 and compatible stores: [s3, sink, MinIO 2025-01]
+Apache Iceberg: [iceberg, sink, PostgreSQL 15 and MinIO 2025-01]
+Apache Kafka: [kafka, sink and source, Kafka 4.3.1]
+Apache Pulsar: [pulsar, sink and source, Pulsar 4.0.0]
+ClickHouse: [clickhouse, sink, ClickHouse 18.16]
+Elasticsearch: [opensearch, sink, '']
+Files: [file, sink and source, '']
+HTTP: [http, sink and source, the JDK's HTTP server]
+InfluxDB: [influxdb, sink, InfluxDB 1.6]
+MariaDB: [jdbc, sink and source, MariaDB 10.11]
+MongoDB: [mongodb, sink and source, MongoDB 8.3]
+MQTT brokers: [mqtt, sink and source, mosquitto 2.0]
+MySQL: [jdbc, sink and source, MySQL 9.6]
+OpenSearch: [opensearch, sink, OpenSearch 3.9]
+PostgreSQL: [jdbc, sink and source, PostgreSQL 15]
+RabbitMQ: [amqp, sink and source, RabbitMQ 3.10]
+Redis: [redis, sink and source, Redis 8.8]
+Valkey: [redis, sink and source, Valkey 9.1]
+VictoriaMetrics: [influxdb, sink, VictoriaMetrics 1.79]

@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -88,21 +89,26 @@ final class ConnectorCommands {
         @Override
         void run(ControlClient broker) {
             ObjectNode body = input.body(null);
-            install(broker, text(body, "plugin"));
-            JsonNode connector = broker.send("POST", "/connectors", body);
-            out().println(
-                            "connector '%s' is created and %s"
-                                    .formatted(text(body, "name"), state(broker, connector)));
+            create(broker, body, "connector", out());
         }
 
-        private void install(ControlClient broker, String plugin) {
+        /** Creates a connector, which the output calls by the given noun. */
+        static void create(ControlClient broker, ObjectNode body, String noun, PrintWriter out) {
+            install(broker, text(body, "plugin"), out);
+            JsonNode connector = broker.send("POST", "/connectors", body);
+            out.println(
+                    "%s '%s' is created and %s"
+                            .formatted(noun, text(body, "name"), state(broker, connector)));
+        }
+
+        private static void install(ControlClient broker, String plugin, PrintWriter out) {
             for (JsonNode offered : broker.get("/plugins").path("offered")) {
                 if (offered.asText().equals(plugin)) {
                     JsonNode installed =
                             broker.send("POST", "/plugins?id=" + encoded(plugin), null);
-                    out().println(
-                                    "plugin '%s' %s is installed"
-                                            .formatted(plugin, text(installed, "version")));
+                    out.println(
+                            "plugin '%s' %s is installed"
+                                    .formatted(plugin, text(installed, "version")));
                 }
             }
         }

@@ -54,6 +54,7 @@ public final class Main {
         COMMANDS.put("import-mosquitto", MosquittoImportCommand.class);
         COMMANDS.put("audit", AuditCommand.class);
         COMMANDS.put("connector", ConnectorCommands.class);
+        COMMANDS.put("link", LinkCommands.class);
         COMMANDS.put("export", ManifestCommands.ExportCommand.class);
         COMMANDS.put("diff", ManifestCommands.DiffCommand.class);
         COMMANDS.put("apply", ManifestCommands.ApplyCommand.class);

@@ -73,6 +73,7 @@ final class TopicKind implements Kind {
             }
         }
         existing.keySet().removeIf(OF_AMQP.asMatchPredicate());
+        existing.values().removeIf(TopicKind::isLinked);
         for (String name : planner.surplus(this, existing.keySet())) {
             planner.addDeletionOfData(
                     Stage.DELETE_DATA,
@@ -85,6 +86,11 @@ final class TopicKind implements Kind {
         Map<String, JsonNode> topics = api.list("topics", "name");
         topics.values().removeIf(it -> it.path("internal").asBoolean());
         return topics;
+    }
+
+    /** Returns true if a link has created the topic and manages its configs. */
+    private static boolean isLinked(JsonNode row) {
+        return row.path("configs").has("link.owner");
     }
 
     private void create(Planner planner, Planner.Validated topic) {
@@ -114,7 +120,7 @@ final class TopicKind implements Kind {
         JsonNode after = topic.result().path("configs");
         Set<String> keys = new TreeSet<>();
         // The plugin's own configs stay. Without them, a stream would get the default retention.
-        if (!OF_AMQP.matcher(topic.resource().name()).matches()) {
+        if (!OF_AMQP.matcher(topic.resource().name()).matches() && !isLinked(current)) {
             before.fieldNames().forEachRemaining(keys::add);
         }
         after.fieldNames().forEachRemaining(keys::add);
@@ -164,7 +170,9 @@ final class TopicKind implements Kind {
         existing(api)
                 .forEach(
                         (name, row) -> {
-                            if (name.startsWith(prefix) && !OF_AMQP.matcher(name).matches()) {
+                            if (name.startsWith(prefix)
+                                    && !OF_AMQP.matcher(name).matches()
+                                    && !isLinked(row)) {
                                 topics.add(exported(name, row));
                             }
                         });

@@ -160,6 +160,7 @@ class EveryTopicConfigTest {
         walk.addShownBy("durability", "storage/DurabilityChangeTest");
         walk.addShownBy("message.publisher.enable", "connector/PublisherIdentityTest");
         walk.addShownBy("write.path", "cluster/StoreTopicTest");
+        walk.addShownBy("link.owner", "cluster/LinkFaultsTest");
         walk.add(
                 "remote.storage.enable",
                 listed ->

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.broker.Topics.TopicSpec;
@@ -87,7 +88,9 @@ final class TopicValidation implements AdminHandler {
     private void checkConfigs(AdminCall call, BrokerTopic topic, Map<String, String> configs) {
         call.require(Operation.ALTER_CONFIGS, ResourceType.TOPIC, topic.name());
         Map<String, @Nullable String> changes = new HashMap<>();
-        topic.configs().keySet().forEach(key -> changes.put(key, null));
+        if (LinkOwner.of(topic) == null) { // A manifest keeps the configs that a link has set.
+            topic.configs().keySet().forEach(key -> changes.put(key, null));
+        }
         changes.putAll(configs);
         topics.validateConfig(topic.id(), changes).toCompletableFuture().join();
     }

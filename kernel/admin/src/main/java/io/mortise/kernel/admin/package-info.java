@@ -7,8 +7,8 @@
  *
  * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code cluster}, {@code config}, {@code
  * directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
- * partition.move}, {@code queue}, {@code quota}, {@code routing}, {@code runtime}, {@code
- * security}, {@code session}, {@code topic}, {@code traffic}.
+ * partition.move}, {@code partition.settings}, {@code queue}, {@code quota}, {@code routing},
+ * {@code runtime}, {@code security}, {@code session}, {@code topic}, {@code traffic}.
  *
  * <ul>
  *   <li>A user may do only what the rules allow ({@code AdminAccessTest}).

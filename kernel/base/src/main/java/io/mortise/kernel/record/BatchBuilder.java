@@ -30,6 +30,7 @@ public final class BatchBuilder {
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
     private int start;
     private int count;
+    private int skipped;
     private long baseTimestamp;
     private long maxTimestamp;
     private int attributes;
@@ -47,6 +48,7 @@ public final class BatchBuilder {
         this.start = target.writerIndex();
         this.attributes = attributes;
         this.count = 0;
+        this.skipped = 0;
         this.rank = 0;
         this.firstTimestampDelta = 0;
         this.maxTimestamp = Long.MIN_VALUE;
@@ -73,6 +75,11 @@ public final class BatchBuilder {
     /** Sets the {@linkplain OrderStamp rank} of the records that are appended from now on. */
     public void rank(int rank) {
         this.rank = rank;
+    }
+
+    /** Leaves the next offsets without records, as compaction does. */
+    public void skip(int offsets) {
+        skipped += offsets;
     }
 
     /** Returns the number of records appended since {@link #begin}. */
@@ -122,7 +129,7 @@ public final class BatchBuilder {
         int body =
                 1
                         + Varint.sizeOfLong(timestampDelta)
-                        + Varint.sizeOfInt(count)
+                        + Varint.sizeOfInt(count + skipped)
                         + sizeOfBytes(keyLength)
                         + sizeOfBytes(valueLength)
                         + Varint.sizeOfInt(allHeaders)
@@ -131,7 +138,7 @@ public final class BatchBuilder {
         int at = Varint.put(head, 0, body);
         head[at++] = (byte) OrderStamp.pack(rank);
         at = Varint.put(head, at, timestampDelta);
-        at = Varint.put(head, at, count);
+        at = Varint.put(head, at, count + skipped);
         at = Varint.put(head, at, keyLength);
         if (keyLength > MAX_SHORT_KEY) {
             out.writeBytes(head, 0, at).writeBytes(key, keyFrom, keyLength);
@@ -151,7 +158,7 @@ public final class BatchBuilder {
         if (headers.isReadable()) {
             out.writeBytes(headers, headers.readerIndex(), headers.readableBytes());
         }
-        return count++;
+        return skipped + count++;
     }
 
     /** Appends one record whose key is the readable bytes of {@code key}. */
@@ -175,6 +182,26 @@ public final class BatchBuilder {
         return finish(-1, (short) -1);
     }
 
+    /**
+     * Like {@link #finish()}, but first compresses the records, unless that would enlarge them.
+     *
+     * @param codec the codec's number in the attributes of a batch
+     */
+    public int finishCompressed(int codec) {
+        int from = start + BatchFormat.HEADER_BYTES;
+        int length = out.writerIndex() - from;
+        if (codec != 0 && length > 0) {
+            ByteBuf compressed = Unpooled.buffer(length / 2);
+            Compressor.compress(codec, out.slice(from, length), compressed);
+            if (compressed.readableBytes() < length) {
+                out.writerIndex(from).writeBytes(compressed);
+                attributes |= codec;
+            }
+            compressed.release();
+        }
+        return finish();
+    }
+
     /** Finishes a batch that has a producer id but no sequence number, and returns its size. */
     public int finish(long producerId, short producerEpoch) {
         return finish(producerId, producerEpoch, -1);
@@ -187,9 +214,9 @@ public final class BatchBuilder {
         out.setInt(start + BatchFormat.LEADER_EPOCH, -1);
         out.setByte(start + BatchFormat.MAGIC_INDEX, BatchFormat.MAGIC);
         out.setShort(start + BatchFormat.ATTRIBUTES, attributes);
-        out.setInt(start + BatchFormat.LAST_OFFSET_DELTA, count - 1);
-        out.setLong(start + BatchFormat.BASE_TIMESTAMP, baseTimestamp);
-        out.setLong(start + BatchFormat.MAX_TIMESTAMP, maxTimestamp);
+        out.setInt(start + BatchFormat.LAST_OFFSET_DELTA, count + skipped - 1);
+        out.setLong(start + BatchFormat.BASE_TIMESTAMP, count == 0 ? -1 : baseTimestamp);
+        out.setLong(start + BatchFormat.MAX_TIMESTAMP, count == 0 ? -1 : maxTimestamp);
         out.setLong(start + BatchFormat.PRODUCER_ID, producerId);
         out.setShort(start + BatchFormat.PRODUCER_EPOCH, producerEpoch);
         out.setInt(start + BatchFormat.BASE_SEQUENCE, sequence);

@@ -12,6 +12,7 @@ import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -282,6 +283,10 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
         if (partition < 0 || partition >= topic.partitionCount()) {
             return new Refusal(
                     Reason.INVALID_REQUEST, topic.name() + " has no partition " + partition);
+        }
+        String link = LinkOwner.of(topic);
+        if (link != null) {
+            return LinkOwner.readOnly(topic.name(), link);
         }
         if (!(topic.partition(partition) instanceof TransactionalPartition log)) {
             return new Refusal(

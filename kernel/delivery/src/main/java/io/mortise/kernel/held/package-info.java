@@ -6,8 +6,8 @@
  * docs/internals/held-messages.md.
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code
- * delivery.publish}, {@code delivery.read}, {@code partition}, {@code record}, {@code routing},
- * {@code runtime} and {@code state}.
+ * delivery.publish}, {@code delivery.read}, {@code partition}, {@code partition.settings}, {@code
+ * record}, {@code routing}, {@code runtime} and {@code state}.
  *
  * <ul>
  *   <li>A held message is appended exactly once and not before it is due, and a cancelled message

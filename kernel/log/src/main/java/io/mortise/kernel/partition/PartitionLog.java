@@ -23,6 +23,7 @@ import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.retention.RetentionHolds;
 import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.kernel.record.UnwatchedReads;
@@ -52,7 +53,11 @@ import java.util.function.Consumer;
  * others read, trim, compact and move it.
  */
 final class PartitionLog
-        implements TransactionalPartition, ReclaimablePartition, StubPartition, UnwatchedReads {
+        implements TransactionalPartition,
+                ReclaimablePartition,
+                StubPartition,
+                LinkedPartition,
+                UnwatchedReads {
     private final PartitionInfo info;
     private final PartitionContext context;
     private final LeadershipListener leadership;
@@ -272,6 +277,24 @@ final class PartitionLog
         }
         state.append(batches, null, expectedLeaderEpoch, level, executor, callback, placement);
         return countRecords(placement, batches, batches.readableBytes());
+    }
+
+    @Override
+    public long linkedEnd(String owner) {
+        return state.linkedEnd(owner);
+    }
+
+    @Override
+    public @Nullable Refusal appendCopy(
+            ByteBuf batch, String owner, long baseOffset, AppendCallback callback) {
+        var placement = new Placement();
+        var copy = new Sequencer.CopyAppend(owner, baseOffset);
+        state.append(batch, copy, -1, AckLevel.DURABLE, Runnable::run, callback, placement);
+        if (count(placement, batch.readableBytes())) {
+            appended.add(
+                    BatchFormat.recordCount(batch, batch.readerIndex()), batch.readableBytes());
+        }
+        return placement.refusal();
     }
 
     @Override

@@ -92,7 +92,10 @@ public enum FeatureLevel {
     SHARED_JARS(20, 6),
 
     /** Nodes with the role {@code connectors} run the tasks of connectors. */
-    CONNECTOR_NODES(21, 6);
+    CONNECTOR_NODES(21, 6),
+
+    /** A topic may have the config {@code link.owner}, and then only that link appends to it. */
+    LINKS(22, 6);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

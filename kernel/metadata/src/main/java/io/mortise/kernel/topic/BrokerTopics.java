@@ -361,7 +361,32 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
 
     @Override
     public CompletionStage<Void> addPartitions(TopicId id, int total) {
-        return opened(image -> decisions.addPartitions(image, id, total)).thenAccept(_ -> {});
+        return opened(
+                        image -> {
+                            LinkRules.checkGrowth(image.topic(id));
+                            return decisions.addPartitions(image, id, total);
+                        })
+                .thenAccept(_ -> {});
+    }
+
+    /** Creates a topic that only the given link may write. */
+    public CompletionStage<Topic> createLinked(TopicSpec spec, String owner) {
+        return opened(image -> decisions.createLinked(image, newId(), spec, owner));
+    }
+
+    /** Changes configs on behalf of a link, and makes it the owner if the topic has none. */
+    public CompletionStage<Topic> configureLinked(
+            TopicId id, Map<String, String> changes, String owner) {
+        return opened(image -> decisions.configureLinked(image, id, changes, owner));
+    }
+
+    /** Increases the number of partitions on behalf of a link. */
+    public CompletionStage<Topic> growLinked(TopicId id, int total, String owner) {
+        return opened(
+                image -> {
+                    LinkRules.checkClaim(image, owner, image.topic(id));
+                    return decisions.addPartitions(image, id, total);
+                });
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -139,6 +140,11 @@ enum TopicConfigKey {
             "segment",
             "The storage engine. After a change, new records go to the new engine, and existing"
                     + " records stay in the previous one until retention deletes them."),
+    LINK_OWNER(
+            LinkOwner.OWNER,
+            "",
+            "The link that copies this topic and is its only writer. Set by the link, and removed"
+                    + " when the link is deleted."),
 
     // Configs that Kafka's tools and scripts send, but that are unsupported or unnecessary here.
 
@@ -352,6 +358,9 @@ enum TopicConfigKey {
         String trimmed = value.trim();
         if (form != null) {
             return formed(form, trimmed);
+        }
+        if (this == LINK_OWNER) {
+            return trimmed;
         }
         if (type.equals("list")) {
             return list(trimmed);

@@ -25,6 +25,7 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,7 +73,24 @@ final class TopicDecisions {
 
     Change<TopicId> create(MetadataImage image, TopicId id, TopicSpec spec) {
         checkName(image, spec);
+        LinkRules.checkRequest(Map.of(), new HashMap<>(spec.configs()));
         return create(id, spec, false);
+    }
+
+    Change<TopicId> createLinked(MetadataImage image, TopicId id, TopicSpec spec, String owner) {
+        LinkRules.checkClaim(image, owner, null);
+        checkName(image, spec);
+        Map<String, String> configs = LinkRules.owned(spec.configs(), owner);
+        return create(
+                id,
+                new TopicSpec(spec.tenant(), spec.name(), spec.partitions(), configs, false),
+                false);
+    }
+
+    Change<TopicId> configureLinked(
+            MetadataImage image, TopicId id, Map<String, String> changes, String owner) {
+        LinkRules.checkClaim(image, owner, known(image, id));
+        return configure(image, id, new HashMap<>(LinkRules.owned(changes, owner)));
     }
 
     Change<TopicId> createAutomatically(MetadataImage image, TopicId id, TopicSpec spec) {
@@ -82,6 +100,7 @@ final class TopicDecisions {
         }
         checkName(image, spec);
         checkBound(image, spec);
+        LinkRules.checkRequest(Map.of(), new HashMap<>(spec.configs()));
         return create(id, spec, true);
     }
 
@@ -133,6 +152,7 @@ final class TopicDecisions {
         String engine = configs.inForce(TopicConfigKey.STORAGE_ENGINE);
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
+        LinkRules.checkConfigs(configs);
         checkFeatureLevel(configs);
         tierRules.checkCreation(configs, engine, spec.internal());
         checkInSyncReplicas(configs);
@@ -192,6 +212,12 @@ final class TopicDecisions {
 
     Change<TopicId> alterConfig(
             MetadataImage image, TopicId id, Map<String, @Nullable String> changes) {
+        LinkRules.checkRequest(known(image, id).configs(), changes);
+        return configure(image, id, changes);
+    }
+
+    private Change<TopicId> configure(
+            MetadataImage image, TopicId id, Map<String, @Nullable String> changes) {
         TopicEntry topic = known(image, id);
         TopicConfigs before =
                 new TopicConfigs(topic.configs(), policy.get().defaultsFor(topic.internal()));
@@ -200,6 +226,7 @@ final class TopicDecisions {
         String engine = sameChoice(before, after) ? engineBefore : chosen(after);
         after.checkEngine(engine, engines.engines());
         after.checkCompaction();
+        LinkRules.checkConfigs(after);
         checkFeatureLevel(after);
         tierRules.checkChange(topic, before, after, engine);
         checkInSyncReplicas(after);

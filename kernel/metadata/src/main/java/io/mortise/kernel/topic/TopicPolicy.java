@@ -6,6 +6,7 @@ import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -32,6 +33,7 @@ public record TopicPolicy(
      */
     public TopicPolicy {
         defaults = Map.copyOf(TopicConfigs.checked(defaults));
+        LinkRules.checkRequest(Map.of(), new HashMap<>(defaults));
         checkPartitions(partitions);
         if (autoCreateLimit < 0) {
             throw new RefusedException(
@@ -48,6 +50,7 @@ public record TopicPolicy(
     public static void checkDefault(String key, String value) {
         TopicConfigKey known = TopicConfigKey.of(key);
         String checked = known.checked(value);
+        LinkRules.checkRequest(Map.of(), Map.of(key, checked));
         if (known == TopicConfigKey.RETENTION_MODE && !checked.equals(known.defaultValue)) {
             throw known.refused(value, "limits; set the other values on single topics");
         }

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -168,6 +169,16 @@ public final class ConnectorCatalog {
                         plugin.context(),
                         Redaction.NONE,
                         () -> plugin.connector(definition.settings()) instanceof SourceConnector);
+    }
+
+    /** Returns true if the connector is a link, and false also if its plugin is not running. */
+    public boolean isLink(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin != null
+                && PluginCall.call(
+                        plugin.context(),
+                        Redaction.NONE,
+                        () -> plugin.connector(definition.settings()) instanceof LinkConnector);
     }
 
     /**

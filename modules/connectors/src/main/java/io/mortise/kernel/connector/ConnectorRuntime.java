@@ -12,11 +12,14 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
+import io.mortise.kernel.partition.settings.LinkOwner;
+import io.mortise.kernel.topic.LinkRules;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SourceConnector;
 
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -209,6 +213,9 @@ public final class ConnectorRuntime implements AutoCloseable {
         if (!(connector instanceof SinkConnector || connector instanceof SourceConnector)) {
             throw LocalTasks.unsupported(connector);
         }
+        if (connector instanceof LinkConnector) {
+            LinkRules.requireLevel(metadata.featureLevel());
+        }
     }
 
     /**
@@ -247,6 +254,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                         old.paused());
         ConnectorDefinition next = judge.apply(requested);
         check(next);
+        if (ownsTopics(name) && !catalog().isLink(next)) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "connector " + name + " is a link that has topics, so its type cannot change");
+        }
         loops.check(next, all());
         return metadata.change(
                 image -> {
@@ -259,6 +271,10 @@ public final class ConnectorRuntime implements AutoCloseable {
                     }
                     return new Change<>(List.of(put(next)), next);
                 });
+    }
+
+    private boolean ownsTopics(String name) {
+        return services.topics().all().stream().anyMatch(it -> name.equals(LinkOwner.of(it)));
     }
 
     /** Replaces masked values with the stored ones, as {@link #update} does. */
@@ -302,7 +318,10 @@ public final class ConnectorRuntime implements AutoCloseable {
         running.whileIdle(name, () -> {});
     }
 
-    /** Removes a connector and its positions. The data that it wrote is kept. */
+    /**
+     * Removes a connector and its positions. The data that it wrote is kept, and the topics of a
+     * link become writable.
+     */
     public CompletionStage<ConnectorDefinition> remove(String name) {
         existing(metadata.image(), name);
         // A connector can be removed even if the positions are unavailable.
@@ -313,7 +332,9 @@ public final class ConnectorRuntime implements AutoCloseable {
         return metadata.change(
                 image -> {
                     ConnectorDefinition old = existing(image, name);
-                    return new Change<>(List.of(new ConnectorRemoved(name)), old);
+                    List<MetadataRecord> records = new ArrayList<>(LinkRules.release(image, name));
+                    records.add(new ConnectorRemoved(name));
+                    return new Change<>(records, old);
                 });
     }
 
@@ -394,6 +415,9 @@ public final class ConnectorRuntime implements AutoCloseable {
             return positions;
         }
         TaskGroup group = group(definition, () -> {});
+        if (group.connector() instanceof LinkConnector) {
+            return linkPositions(definition);
+        }
         if (!(group.connector() instanceof SinkConnector sink)) {
             return new TreeMap<>(stores.positions().read(definition.tenant(), name));
         }
@@ -403,6 +427,20 @@ public final class ConnectorRuntime implements AutoCloseable {
                     "connector " + name + " does not know its positions yet: see its status");
         }
         return new IdleSinkPositions(group, sink).read();
+    }
+
+    private Map<String, String> linkPositions(ConnectorDefinition link) {
+        Map<String, String> positions = new TreeMap<>();
+        for (Topic topic : services.topics().all(link.tenant())) {
+            if (link.name().equals(LinkOwner.of(topic))) {
+                for (int i = 0; i < topic.partitionCount(); i++) {
+                    positions.put(
+                            LinkCheckpoint.key(topic.name(), i),
+                            Long.toString(LinkTopics.partition(topic, i).highWatermark()));
+                }
+            }
+        }
+        return positions;
     }
 
     /**
@@ -448,6 +486,12 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     private void moveSource(TaskGroup group, Map<String, @Nullable String> positions) {
         ConnectorDefinition source = group.definition();
+        if (group.connector() instanceof LinkConnector) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "link %s resumes at the ends of its topics. Delete a topic to copy it again"
+                            .formatted(source.name()));
+        }
         PluginCall.call(
                 group,
                 () -> {

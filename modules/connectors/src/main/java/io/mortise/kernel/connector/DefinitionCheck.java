@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
+import io.mortise.kernel.connector.settings.ConversionSettings;
 import io.mortise.kernel.connector.settings.Redaction;
 import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -14,6 +15,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
@@ -159,6 +162,9 @@ final class DefinitionCheck {
         } else if (MqttFields.isUsedBy(checked.broker())) {
             faults.add(new SettingFault("transforms", MqttFields.TYPE + " is only for sinks"));
         }
+        if (connector instanceof LinkConnector) {
+            faults.addAll(linkFaults(checked.broker()));
+        }
         for (String topic : definition.topics()) {
             boolean legal =
                     connector instanceof SourceConnector
@@ -181,6 +187,21 @@ final class DefinitionCheck {
             }
         }
         return faults;
+    }
+
+    private static List<SettingFault> linkFaults(Settings broker) {
+        Map<String, String> fixed =
+                Map.of(
+                        ConversionSettings.TRANSFORMS, "",
+                        ConversionSettings.PREDICATES, "",
+                        ConversionSettings.KEY_FORMAT, ConversionSettings.JSON,
+                        ConversionSettings.VALUE_FORMAT, ConversionSettings.JSON,
+                        ConnectorSettings.TOLERANCE, "none");
+        return fixed.keySet().stream()
+                .filter(it -> !broker.text(it).equals(fixed.get(it)))
+                .sorted()
+                .map(it -> new SettingFault(it, "is not for links, which copy records unchanged"))
+                .toList();
     }
 
     private static @Nullable String outputFault(

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.kernel.connector.ConnectorStatus.TaskStatus;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.SourceConnector;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Runs one task of a source. */
 final class SourceRunner implements TaskRunner {
@@ -23,6 +26,9 @@ final class SourceRunner implements TaskRunner {
     /** Stays until the task is restarted, and raises no alarm. */
     private volatile String retentionWarning = "";
 
+    /** Only a link knows its lag. */
+    private volatile Supplier<List<PartitionLag>> lag = List::of;
+
     SourceRunner(TaskGroup group, int index, SourceConnector connector) {
         this.group = group;
         this.index = index;
@@ -34,6 +40,10 @@ final class SourceRunner implements TaskRunner {
 
     @Override
     public void start() {
+        if (connector instanceof LinkConnector link) {
+            thread.start(() -> open(link));
+            return;
+        }
         thread.start(
                 () ->
                         new SourceWork(
@@ -44,6 +54,13 @@ final class SourceRunner implements TaskRunner {
                                 counts,
                                 rejected,
                                 warning -> retentionWarning = warning));
+    }
+
+    private LinkWork open(LinkConnector link) throws InterruptedException {
+        var work = new LinkWork(group, link, group.context(index), thread, counts);
+        lag = work::lag;
+        group.showLag(index, () -> (double) work.lag().stream().mapToLong(PartitionLag::lag).sum());
+        return work;
     }
 
     @Override
@@ -72,7 +89,7 @@ final class SourceRunner implements TaskRunner {
                 counts.rejected(),
                 counts.counters(),
                 rejected.newest(),
-                List.of());
+                lag.get());
     }
 
     private String errorOrWarnings() {

@@ -209,7 +209,7 @@ final class SourceTopics {
 
     private <E extends Exception> Topic topic(String name, Origins<E> origins)
             throws UnroutableRecordException, InterruptedException, E {
-        if (!allowed.isEmpty() && allowed.stream().noneMatch(it -> matches(it, name))) {
+        if (!isAllowed(allowed, name)) {
             throw new UnroutableRecordException(
                     "the connector may write to " + String.join(", ", allowed) + " only");
         }
@@ -224,6 +224,11 @@ final class SourceTopics {
             throw new UnroutableRecordException("the topic is internal to the broker");
         }
         return found;
+    }
+
+    /** Returns true if a source's topic list permits it to write to a topic. */
+    static boolean isAllowed(List<String> allowed, String name) {
+        return allowed.isEmpty() || allowed.stream().anyMatch(it -> matches(it, name));
     }
 
     private static boolean matches(String allowed, String name) {

@@ -10,6 +10,7 @@ import io.mortise.kernel.metrics.MeteredScope;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.SinkConnector;
@@ -112,6 +113,9 @@ final class TaskGroup implements AutoCloseable {
     }
 
     TaskPlacement placement() {
+        if (connector instanceof LinkConnector) {
+            return TaskPlacement.ACTIVE_NODE; // It appends to the logs directly.
+        }
         TaskPlacement placement =
                 PluginCall.call(
                         plugin,

@@ -7,10 +7,10 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** The plugin's entry point, which provides the Kafka sink and source. */
+/** The plugin's entry point, which provides the Kafka sink, source and link. */
 public final class KafkaConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {
-        return List.of(new KafkaSink(), new KafkaSource());
+        return List.of(new KafkaSink(), new KafkaSource(), new KafkaLink());
     }
 }

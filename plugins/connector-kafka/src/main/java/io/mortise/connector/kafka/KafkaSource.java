@@ -102,6 +102,11 @@ final class KafkaSource implements SourceConnector {
 
     @Override
     public List<SettingFault> validate(Settings settings) {
+        return faults(settings);
+    }
+
+    /** Validates the settings of the consumer and the selection of topics. */
+    static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults =
                 Cluster.faults(
                         settings,

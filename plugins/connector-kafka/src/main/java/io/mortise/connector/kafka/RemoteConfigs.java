@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Derives the configs of a local topic from those of the remote topics that are copied to it. */
 final class RemoteConfigs {
@@ -21,6 +22,19 @@ final class RemoteConfigs {
                     "max.compaction.lag.ms",
                     "min.cleanable.dirty.ratio",
                     "max.message.bytes");
+
+    /** The configs that the topics of a link take from their source. */
+    static final List<String> LINKED =
+            Stream.concat(
+                            COPIED.stream(),
+                            Stream.of(
+                                    "retention.ms",
+                                    "retention.bytes",
+                                    "retention.records",
+                                    "message.timestamp.type",
+                                    "message.timestamp.before.max.ms",
+                                    "message.timestamp.after.max.ms"))
+                    .toList();
 
     private static final long UNLIMITED = -1;
 
@@ -48,6 +62,25 @@ final class RemoteConfigs {
                 }
             }
         }
+        return configs;
+    }
+
+    /** Returns the configs for a linked topic, including those that are the remote defaults. */
+    static Map<String, String> linked(Config remote, List<String> excluded) {
+        Map<String, String> configs = new HashMap<>();
+        // Only Mortise has this limit, and its local default must not apply to the copy.
+        configs.put("retention.records", Long.toString(UNLIMITED));
+        for (String name : LINKED) {
+            ConfigEntry entry = remote.get(name);
+            if (entry != null && entry.value() != null) {
+                configs.put(name, entry.value());
+            }
+        }
+        // Kafka takes any negative size as no limit.
+        configs.computeIfPresent(
+                "retention.bytes",
+                (_, bytes) -> Long.toString(Math.max(UNLIMITED, Long.parseLong(bytes))));
+        excluded.forEach(configs::remove);
         return configs;
     }
 

@@ -9,7 +9,7 @@ import io.mortise.kernel.partition.callback.CallbackQueue;
 import io.mortise.kernel.partition.callback.CallbackQueue.CallbackBatch;
 import io.mortise.kernel.partition.callback.CallbackQueues;
 import io.mortise.kernel.partition.core.CommitPolicy.Progress;
-import io.mortise.kernel.partition.core.Sequencer.MarkerAppend;
+import io.mortise.kernel.partition.core.Sequencer.SpecialAppend;
 import io.mortise.kernel.partition.producer.LogState;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.ring.CachedBatches;
@@ -281,6 +281,18 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return locked(() -> phase == Phase.RECOVERING);
     }
 
+    /**
+     * Returns the log end offset, or -1 unless the log leads and belongs to the link. Appends check
+     * the owner under the same lock, so no other writer's append can follow.
+     */
+    public long linkedEnd(String owner) {
+        return locked(
+                () ->
+                        phase == Phase.LEADING && owner.equals(info.settings().linkOwner())
+                                ? offsets.end()
+                                : -1L);
+    }
+
     /** Returns true if the partition is not queued for a round. */
     public boolean isSettled() {
         return locked(() -> !queued);
@@ -534,28 +546,29 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     /**
      * Assigns offsets to batches that have passed {@link AppendCheck} and copies them to the ring.
      *
-     * @param marker the transaction marker that the batch contains, or null for data batches
+     * @param special describes a marker or the batch of a link; null for other batches
      * @param into receives the assigned offsets or the refusal
      */
     public boolean append(
             ByteBuf batches,
-            @Nullable MarkerAppend marker,
+            @Nullable SpecialAppend special,
             int expectedLeaderEpoch,
             AckLevel level,
             Executor executor,
             @Nullable AppendCallback callback,
             Placement into) {
-        if (tryAppend(batches, marker, expectedLeaderEpoch, level, executor, callback, into)) {
+        if (tryAppend(batches, special, expectedLeaderEpoch, level, executor, callback, into)) {
             return true;
         }
         return sequencer.isRingFull(into)
                 && context.memory().reclaim(ring.chunkBytes(batches.readableBytes()))
-                && tryAppend(batches, marker, expectedLeaderEpoch, level, executor, callback, into);
+                && tryAppend(
+                        batches, special, expectedLeaderEpoch, level, executor, callback, into);
     }
 
     private boolean tryAppend(
             ByteBuf batches,
-            @Nullable MarkerAppend marker,
+            @Nullable SpecialAppend special,
             int expectedLeaderEpoch,
             AckLevel level,
             Executor executor,
@@ -573,7 +586,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                 return into.refused(sequencer.fenced(leaderEpoch, expectedLeaderEpoch));
             }
             if (!sequencer.sequence(
-                    batches, marker, leaderEpoch, offsets.end(), offsetBound, target, into)) {
+                    batches, special, leaderEpoch, offsets.end(), offsetBound, target, into)) {
                 return false;
             }
             if (!into.duplicate()) {

@@ -9,8 +9,10 @@ import io.mortise.kernel.partition.producer.ProducerStates.Verdict;
 import io.mortise.kernel.partition.ring.BatchStamp;
 import io.mortise.kernel.partition.ring.Ring;
 import io.mortise.kernel.partition.ring.RingChunk;
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Reason;
@@ -66,13 +68,20 @@ public final class Sequencer {
         return new Refusal(Reason.BUSY, log.label() + ": " + why);
     }
 
+    /** Describes an append other than that of a client's or the broker's records. */
+    public sealed interface SpecialAppend {}
+
+    /** One batch of a link, which must get the given base offset. */
+    public record CopyAppend(String owner, long baseOffset) implements SpecialAppend {}
+
     /**
      * A transaction marker to append.
      *
      * @param transactionVersion the producer's transaction protocol version; from version 2, a
      *     marker increments the producer epoch
      */
-    public record MarkerAppend(TransactionMarker marker, int transactionVersion) {}
+    public record MarkerAppend(TransactionMarker marker, int transactionVersion)
+            implements SpecialAppend {}
 
     /** Returns true if an append was refused for lack of ring memory. */
     @SuppressWarnings("ReferenceEquality") // ringFull is a sentinel instance
@@ -99,12 +108,27 @@ public final class Sequencer {
      */
     boolean sequence(
             ByteBuf batches,
-            @Nullable MarkerAppend marker,
+            @Nullable SpecialAppend special,
             int epoch,
             long logEnd,
             long offsetBound,
             EngineWriter target,
             Placement into) {
+        MarkerAppend marker = special instanceof MarkerAppend it ? it : null;
+        String owner = log.settings().linkOwner();
+        // Without gaps, a batch has more bytes than offsets.
+        long maxOffsets = batches.readableBytes();
+        if (special instanceof CopyAppend copy) {
+            if (!copy.owner().equals(owner) || copy.baseOffset() != logEnd) {
+                return into.refused(misplaced(copy, logEnd));
+            }
+            maxOffsets = BatchFormat.lastOffsetDelta(batches, batches.readerIndex()) + 1L;
+        } else if (owner != null && marker == null) {
+            return into.refused(LinkOwner.readOnly(log.topic().name(), owner));
+        } else if (owner != null && state.openFrom(marker.marker().producerId()) < 0) {
+            // The transaction's records were refused, and its marker would take a copied offset.
+            return into.placed(logEnd, logEnd, -1, true);
+        }
         if (AppendCheck.produced(batches, batches.readerIndex())) {
             Verdict verdict = validate(batches, marker);
             if (verdict != Verdict.IN_ORDER) {
@@ -126,14 +150,22 @@ public final class Sequencer {
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);
         }
-        if (logEnd + batches.readableBytes() > offsetBound) {
-            // The byte count is an upper bound on the number of offsets that the batches need.
+        if (logEnd + maxOffsets > offsetBound) {
             return into.refused(offsetsExhausted);
         }
         RingChunk chunk = ring.reserve(batches.readableBytes(), logEnd);
         return chunk == null
                 ? into.refused(ringFull)
-                : place(chunk, batches, marker, epoch, logEnd, into);
+                : place(chunk, batches, special, epoch, logEnd, into);
+    }
+
+    private Refusal misplaced(CopyAppend copy, long logEnd) {
+        return new Refusal(
+                Reason.NOT_READY,
+                copy.baseOffset() == logEnd
+                        ? log.label() + " does not belong to link '" + copy.owner() + "'"
+                        : "%s ends at offset %d, but link '%s' expected %d"
+                                .formatted(log.label(), logEnd, copy.owner(), copy.baseOffset()));
     }
 
     /**
@@ -263,14 +295,15 @@ public final class Sequencer {
     private boolean place(
             RingChunk chunk,
             ByteBuf batches,
-            @Nullable MarkerAppend marker,
+            @Nullable SpecialAppend special,
             int epoch,
             long base,
             Placement into) {
+        MarkerAppend marker = special instanceof MarkerAppend it ? it : null;
         int bytes = batches.readableBytes();
         int first = chunk.limit();
         long now = context.clock().wallMillis();
-        long time = log.settings().logAppendTime() ? now : -1;
+        long time = log.settings().logAppendTime() && !(special instanceof CopyAppend) ? now : -1;
         if (marker != null && marker.marker().commit()) {
             TransactionMarker.stampFirstOffset(
                     batches, state.openFrom(marker.marker().producerId()));

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
  *     newer records
  * @param delete true if retention applies
  * @param compact the compaction settings, or null if the topic is not compacted
+ * @param linkOwner the link that is the only writer, or null
  */
 public record PartitionSettings(
         int generation,
@@ -42,7 +43,8 @@ public record PartitionSettings(
         int segmentBytes,
         long segmentMillis,
         boolean delete,
-        @Nullable CompactionSettings compact) {
+        @Nullable CompactionSettings compact,
+        @Nullable String linkOwner) {
     private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
 
     /** The largest message size that a topic can be configured with. */
@@ -68,7 +70,8 @@ public record PartitionSettings(
                 Integer.parseInt(topic.config("segment.bytes")),
                 Long.parseLong(topic.config("segment.ms")),
                 cleanup.contains("delete"),
-                cleanup.contains("compact") ? CompactionSettings.of(topic) : null);
+                cleanup.contains("compact") ? CompactionSettings.of(topic) : null,
+                LinkOwner.of(topic));
     }
 
     /**
@@ -116,7 +119,8 @@ public record PartitionSettings(
                 segmentBytes,
                 segmentMillis,
                 true,
-                compact);
+                compact,
+                linkOwner);
     }
 
     public LogConfig logConfig(Durability level, long startOffset) {

@@ -39,6 +39,10 @@ final class ConnectorRoutes {
     /** Stands for all topics, which a connector without a topic list may access. */
     private static final String ALL_TOPICS = "*";
 
+    /** What a link does to its topics besides writing. Their configs can delete records. */
+    private static final List<Operation> LINK_OPERATIONS =
+            List.of(Operation.CREATE, Operation.ALTER, Operation.ALTER_CONFIGS);
+
     private static final int DEFAULT_TRIAL_RECORDS = 5;
 
     private final ConnectorRuntime connectors;
@@ -152,15 +156,9 @@ final class ConnectorRoutes {
     private void judgeTopics(AdminCall call, ConnectorDefinition connector) {
         CallerRights rights = call.rights();
         boolean source = connectors.catalog().isSource(connector);
-        Operation operation = source ? Operation.WRITE : Operation.READ;
-        List<String> topics = connector.topics();
-        for (String topic : topics.isEmpty() ? List.of(ALL_TOPICS) : topics) {
-            if (topic.endsWith(ALL_TOPICS)) {
-                rights.requireOnTopics(
-                        connector.tenant(), operation, topic.substring(0, topic.length() - 1));
-            } else {
-                rights.requireWholeTopic(connector.tenant(), operation, topic);
-            }
+        requireOnTopics(rights, connector, source ? Operation.WRITE : Operation.READ);
+        if (connectors.catalog().isLink(connector)) {
+            LINK_OPERATIONS.forEach(operation -> requireOnTopics(rights, connector, operation));
         }
         for (String table : connectors.catalog().tables(connector)) {
             rights.requireWholeTopic(connector.tenant(), Operation.READ, table);
@@ -171,6 +169,19 @@ final class ConnectorRoutes {
         String letters = ConnectorRuntime.deadLetterTopic(connector);
         if (letters != null) {
             rights.requireWholeTopic(connector.tenant(), Operation.WRITE, letters);
+        }
+    }
+
+    private static void requireOnTopics(
+            CallerRights rights, ConnectorDefinition connector, Operation operation) {
+        List<String> topics = connector.topics();
+        for (String topic : topics.isEmpty() ? List.of(ALL_TOPICS) : topics) {
+            if (topic.endsWith(ALL_TOPICS)) {
+                rights.requireOnTopics(
+                        connector.tenant(), operation, topic.substring(0, topic.length() - 1));
+            } else {
+                rights.requireWholeTopic(connector.tenant(), operation, topic);
+            }
         }
     }
 

@@ -86,6 +86,13 @@ public final class ApacheKafka implements AutoCloseable {
         run(script("restart", libraries().toString(), folder.toString(), Integer.toString(port)));
     }
 
+    /** Kills Kafka, and starts it with the same data. */
+    public void killAndRestart() throws IOException, InterruptedException {
+        signal("-KILL");
+        run(script("stop", folder.toString()));
+        run(script("restart", libraries().toString(), folder.toString(), Integer.toString(port)));
+    }
+
     private void signal(String which) throws IOException, InterruptedException {
         String pid = Files.readString(folder.resolve("pid")).strip();
         run(new ProcessBuilder("kill", which, pid));

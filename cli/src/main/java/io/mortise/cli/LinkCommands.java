@@ -1,0 +1,146 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The {@code link} commands. A link is a connector, so the {@code connector} commands apply too.
+ */
+@Command(
+        name = "link",
+        description = "Links: copies of another Kafka cluster's topics, with the same offsets.",
+        mixinStandardHelpOptions = true,
+        subcommands = {
+            LinkCommands.Create.class,
+            LinkCommands.Status.class,
+            LinkCommands.Delete.class
+        })
+final class LinkCommands {
+    private static final String PLUGIN = "connector-kafka";
+    private static final String TYPE = "link";
+
+    private LinkCommands() {}
+
+    /** Returns the connector with the given name, and fails if it is not a link. */
+    private static JsonNode link(ControlClient broker, String name) {
+        JsonNode connector = broker.get("/connectors/" + BrokerCommand.encoded(name));
+        if (!TYPE.equals(BrokerCommand.text(connector.path("settings"), "type"))) {
+            throw CommandFailure.misused(
+                    "'%s' is not a link, or its plugin is not running. See 'mortise connector status %1$s'"
+                            .formatted(name));
+        }
+        return connector;
+    }
+
+    @Command(name = "create", description = "Creates a link and starts copying.")
+    static final class Create extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "JSON, YAML or properties: the source's address, login and topics.")
+        private @Nullable Path config;
+
+        @Option(
+                names = "--set",
+                paramLabel = "KEY=VALUE",
+                description = "One setting; may be given again.")
+        private Map<String, String> set = new LinkedHashMap<>();
+
+        @Override
+        void run(ControlClient broker) {
+            ObjectNode body = ControlClient.MAPPER.createObjectNode();
+            body.put("name", name).put("plugin", PLUGIN);
+            ObjectNode settings = body.putObject("settings").put("type", TYPE);
+            if (config != null) {
+                ConnectorFile file = ConnectorFile.read(config);
+                file.topics().forEach(body.putArray("topics")::add);
+                file.settings().forEach(settings::put);
+            }
+            set.forEach(settings::put);
+            if (!TYPE.equals(text(settings, "type"))) {
+                throw CommandFailure.misused("the setting 'type' of a link must be 'link'");
+            }
+            ConnectorCommands.Create.create(broker, body, TYPE, out());
+        }
+    }
+
+    @Command(name = "status", description = "Shows how far each partition is copied.")
+    static final class Status extends BrokerCommand {
+        @Mixin private OutputFormat output = new OutputFormat();
+
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode link = link(broker, name);
+            if (output.printed(plainOut(), link)) {
+                return;
+            }
+            JsonNode status = link.path("status");
+            out().println("source  " + text(link.path("settings"), "bootstrap.servers"));
+            out().println("state   " + text(status, "state"));
+            if (!text(status, "lastError").isEmpty()) {
+                out().println("problem " + text(status, "lastError"));
+            }
+            var table = new Table("TOPIC", "PARTITION", "END", "LAG");
+            for (JsonNode lag : status.path("lag")) {
+                table.row(
+                        text(lag, "topic"),
+                        text(lag, "partition"),
+                        text(lag, "position"),
+                        text(lag, "lag"));
+            }
+            table.print(out());
+            out().println("not carried: offsets of groups, users, ACLs, quotas and share groups");
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Ends a link for good. Its topics stay, and become writable.")
+    static final class Delete extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--force",
+                description = "Also if the link is behind, is not running or reports a problem.")
+        private boolean force;
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode status = link(broker, name).path("status");
+            boolean current =
+                    text(status, "state").equals("RUNNING")
+                            && text(status, "lastError").isEmpty()
+                            && status.path("lag")
+                                    .valueStream()
+                                    .allMatch(it -> it.path("lag").asLong() == 0);
+            if (!current && !force) {
+                throw CommandFailure.misused(
+                        ("the copies of link '%s' may be incomplete, and cannot be linked again."
+                                        + " See 'mortise link status %1$s', or add --force")
+                                .formatted(name));
+            }
+            broker.delete("/connectors/" + encoded(name));
+            out().println("link '" + name + "' is removed, and its topics are writable");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.topic;
+
+import static io.mortise.kernel.partition.settings.LinkOwner.OWNER;
+
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
+import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The rules for topics that a link owns (ADR 121). Has no state. */
+public final class LinkRules {
+    /**
+     * The configs that a linked topic must set itself. After a crash, a log with a lower durability
+     * could resume at other offsets than those of the source.
+     */
+    private static final Map<String, String> REQUIRED =
+            Map.of(
+                    TopicConfigKey.DURABILITY.key, "DISK",
+                    TopicConfigKey.DELIVERY_DELAY_MS.key, "0");
+
+    private LinkRules() {}
+
+    /** Throws a {@link RefusedException} if a node might not know links. */
+    public static void requireLevel(FeatureLevel level) {
+        if (!level.includes(FeatureLevel.LINKS)) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "a link needs feature level %d. First upgrade and start all nodes"
+                            .formatted(FeatureLevel.LINKS.number()));
+        }
+    }
+
+    /** Returns the records that make the topics of a link writable. */
+    public static List<MetadataRecord> release(MetadataImage image, String owner) {
+        List<MetadataRecord> records = new ArrayList<>();
+        for (TopicEntry topic : image.topics().values()) {
+            if (owner.equals(topic.configs().get(OWNER))) {
+                Map<String, String> configs = new TreeMap<>(topic.configs());
+                configs.remove(OWNER);
+                records.add(new TopicConfigured(topic.id().uuid(), configs));
+            }
+        }
+        return records;
+    }
+
+    /** Returns the given configs with those that make a link the owner. */
+    static Map<String, String> owned(Map<String, String> configs, String owner) {
+        Map<String, String> all = new HashMap<>(configs);
+        all.putAll(REQUIRED);
+        all.put(OWNER, owner);
+        return all;
+    }
+
+    /** Refuses the request of a task whose link has been deleted, or for another link's topic. */
+    static void checkClaim(MetadataImage image, String owner, @Nullable TopicEntry topic) {
+        if (image.connectors().find(owner) == null) {
+            throw new RefusedException(Reason.NOT_READY, "link '" + owner + "' has been deleted");
+        }
+        String present = topic == null ? null : topic.configs().get(OWNER);
+        if (present != null && !present.equals(owner)) {
+            throw new RefusedException(Reason.IN_USE, "it belongs to link '" + present + "'");
+        }
+    }
+
+    /** Refuses a client's configs that would set, change or remove the owner. */
+    static void checkRequest(Map<String, String> before, Map<String, @Nullable String> changes) {
+        String wanted = Objects.requireNonNullElse(changes.get(OWNER), "").trim();
+        if (changes.containsKey(OWNER) && !wanted.equals(before.getOrDefault(OWNER, ""))) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "topic config '%s' is set by a link, and removed by 'mortise link delete'"
+                            .formatted(OWNER));
+        }
+    }
+
+    /** Refuses a client's request for more partitions than the source has. */
+    static void checkGrowth(@Nullable TopicEntry topic) {
+        if (topic != null && topic.configs().containsKey(OWNER)) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "topic '%s' has the partitions of the source of link '%s'. Add them there"
+                            .formatted(topic.name(), topic.configs().get(OWNER)));
+        }
+    }
+
+    /** Refuses configs with which a linked topic could not keep the offsets of its source. */
+    static void checkConfigs(TopicConfigs configs) {
+        String owner = configs.own().get(OWNER);
+        REQUIRED.forEach(
+                (key, value) -> {
+                    if (owner != null && !value.equals(configs.own().get(key))) {
+                        throw TopicConfigKey.of(key)
+                                .refused(
+                                        configs.own().getOrDefault(key, "default"),
+                                        value + ", while link '" + owner + "' writes the topic");
+                    }
+                });
+    }
+}

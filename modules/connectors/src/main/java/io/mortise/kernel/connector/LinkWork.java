@@ -1,0 +1,253 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector;
+
+import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
+import io.mortise.kernel.partition.LinkedPartition;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.LinkTask.Range;
+import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.LinkTask.Span;
+import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.TaskContext;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The main loop of a link's task (ADR 121). It needs no transaction: the end of each log is the
+ * position, and each append names the end that it expects. After any failure, the task therefore
+ * starts again from the logs and the stored checkpoints.
+ */
+final class LinkWork implements TaskThread.Work {
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The pause after an empty poll that returned without waiting. */
+    private static final long IDLE_MILLIS = 50;
+
+    /** How often a partition is asked whether it has applied its new owner. */
+    private static final int OWNER_ATTEMPTS = 40;
+
+    private final TaskGroup group;
+    private final TaskContext context;
+    private final TaskThread thread;
+    private final TaskCounts counts;
+    private final boolean followsDeletions;
+    private final LinkTopics topics;
+    private final LinkBatches batches;
+    private final LinkTask task;
+    private final Map<String, String> stored = new HashMap<>();
+
+    /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
+    private volatile Map<String, LinkedLog> logs = Map.of();
+
+    private List<String> topicWarnings = List.of();
+
+    LinkWork(
+            TaskGroup group,
+            LinkConnector connector,
+            TaskContext context,
+            TaskThread thread,
+            TaskCounts counts) {
+        this.group = group;
+        this.context = context;
+        this.thread = thread;
+        this.counts = counts;
+        this.followsDeletions = connector.followsDeletions(context.settings());
+        this.topics =
+                new LinkTopics(
+                        group.services().topics(),
+                        group.definition(),
+                        followsDeletions,
+                        this::isShare);
+        this.batches = new LinkBatches(connector.compression(context.settings()));
+        this.task = connector.task(context);
+    }
+
+    private boolean isShare(String topic) {
+        return Math.floorMod(topic.hashCode(), context.count()) == context.index();
+    }
+
+    /** Returns the progress of each partition. Thread-safe. */
+    List<PartitionLag> lag() {
+        return logs.values().stream().map(LinkedLog::lag).toList();
+    }
+
+    @Override
+    public void run() throws Exception {
+        thread.call(this::start);
+        while (!thread.stopping()) {
+            long refreshedNanos = nanoTime();
+            refresh();
+            thread.running();
+            do {
+                copy();
+                thread.succeeded();
+            } while (!thread.stopping() && nanoTime() - refreshedNanos < REFRESH_NANOS);
+        }
+    }
+
+    private long nanoTime() {
+        return context.plugin().clock().nanoTime();
+    }
+
+    private boolean start() throws Exception {
+        stored.clear();
+        stored.putAll(group.backend().readSettled(context.epoch()));
+        task.start(Map.of());
+        return true;
+    }
+
+    /** Follows the source's topics, and lets the task read each partition from the log's end. */
+    private void refresh() throws Exception {
+        List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
+        List<String> warnings = new ArrayList<>();
+        Map<String, LinkedLog> resumed = new HashMap<>();
+        for (LinkTopics.Pair pair : thread.call(() -> topics.follow(remotes, stored, warnings))) {
+            for (int i = 0; i < pair.remote().partitions().size(); i++) {
+                LinkedLog log = resume(pair, i, warnings);
+                if (log != null) {
+                    resumed.put(log.key(), log);
+                }
+            }
+        }
+        logs = resumed;
+        topicWarnings = warnings;
+        thread.call(
+                () -> {
+                    task.assign(resumed.values().stream().map(LinkedLog::cursor).toList());
+                    return true;
+                });
+    }
+
+    private @Nullable LinkedLog resume(LinkTopics.Pair pair, int index, List<String> warnings)
+            throws Exception {
+        Topic topic = pair.local();
+        LinkedPartition partition = LinkTopics.partition(topic, index);
+        long end = awaitOwnership(partition);
+        LinkCheckpoint known = LinkCheckpoint.find(stored, topic, index);
+        if (known == null && end > 0) {
+            warnings.add(
+                    ("partition %s-%d is not copied: it has records that the link did not write."
+                                    + " Delete the topic here to copy it")
+                            .formatted(topic.name(), index));
+            return null;
+        }
+        Range remote = pair.remote().partitions().get(index);
+        var checkpoint =
+                known != null
+                        ? known
+                        : new LinkCheckpoint(topic.id().uuid(), pair.remote().id(), "");
+        var log =
+                new LinkedLog(
+                        partition,
+                        context.connector(),
+                        end,
+                        remote.end(),
+                        checkpoint,
+                        known != null);
+        thread.call(() -> followStart(log, remote.start()));
+        return log;
+    }
+
+    /** Returns the log's end, once a partition that was just adopted refuses other writers. */
+    private long awaitOwnership(LinkedPartition partition) {
+        for (int i = 0; i < OWNER_ATTEMPTS; i++) {
+            long end = partition.linkedEnd(context.connector());
+            if (end >= 0) {
+                return end;
+            }
+            thread.await(IDLE_MILLIS);
+        }
+        throw new RefusedException(
+                Reason.NOT_READY,
+                "partition %s-%d is not open (yet)"
+                        .formatted(partition.topic().name(), partition.index()));
+    }
+
+    /** Makes a new log begin where its source does, and a used one if deletions follow. */
+    private boolean followStart(LinkedLog log, long remoteStart) throws InterruptedException {
+        boolean unused = log.isUnused();
+        if (unused && log.end() < remoteStart) {
+            Map<String, String> changes = new HashMap<>();
+            log.setCheckpoint("", changes);
+            store(changes);
+            log.append(remoteStart, List.of(), new long[0], batches);
+            log.awaitDurable();
+        }
+        if (unused || followsDeletions) {
+            log.advanceStart(remoteStart);
+        }
+        return true;
+    }
+
+    private void copy() throws Exception {
+        long beforeNanos = nanoTime();
+        List<SourceRecord> records = thread.poll(task::poll);
+        List<Span> spans = thread.call(task::spans);
+        thread.call(() -> write(records, spans));
+        counts.written(records.size());
+        thread.warn(
+                Stream.concat(thread.call(task::warnings).stream(), topicWarnings.stream())
+                        .toList());
+        if (spans.isEmpty()
+                && nanoTime() - beforeNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
+            thread.await(IDLE_MILLIS);
+        }
+    }
+
+    private boolean write(List<SourceRecord> records, List<Span> spans)
+            throws InterruptedException {
+        if (spans.stream().mapToInt(it -> it.offsets().length).sum() != records.size()) {
+            throw new IllegalStateException("the task's spans do not match its records");
+        }
+        Map<String, String> changes = new HashMap<>();
+        spans.forEach(span -> log(span).setCheckpoint(span.next().checkpoint(), changes));
+        store(changes);
+        int from = 0;
+        for (Span span : spans) {
+            int to = from + span.offsets().length;
+            LinkedLog log = log(span);
+            log.setRemoteEnd(span.remoteEnd());
+            log.append(span.next().offset(), records.subList(from, to), span.offsets(), batches);
+            from = to;
+        }
+        for (Span span : spans) {
+            log(span).awaitDurable();
+        }
+        return true;
+    }
+
+    private LinkedLog log(Span span) {
+        String key = LinkCheckpoint.key(span.next().topic(), span.next().partition());
+        return Objects.requireNonNull(logs.get(key), "the task read an unassigned partition");
+    }
+
+    private void store(Map<String, String> changes) throws InterruptedException {
+        if (!changes.isEmpty()) {
+            TaskGroup.await(group.backend().write(context.connector(), context.epoch(), changes));
+            stored.putAll(changes);
+        }
+    }
+
+    @Override
+    public void disconnect() {
+        task.stop();
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

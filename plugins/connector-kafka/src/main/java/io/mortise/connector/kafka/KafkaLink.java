@@ -1,0 +1,108 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TaskContext;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Copies topics of a remote Kafka cluster with their offsets and configs. */
+final class KafkaLink implements LinkConnector {
+    static final String EXCLUDED_CONFIGS = "topic.configs.exclude";
+    private static final String COMPRESSION = "compression";
+    private static final String FOLLOW_DELETIONS = "follow.deletions";
+    private static final String ISOLATION = KafkaSource.CONSUMER + ".isolation.level";
+    private static final String GROUP = "Topics";
+
+    @Override
+    public String name() {
+        return "link";
+    }
+
+    @Override
+    public String description() {
+        return "Copies topics of another Kafka cluster with their offsets and configs.";
+    }
+
+    @Override
+    public List<Setting> settings() {
+        List<Setting> settings = new ArrayList<>(Cluster.settings(KafkaSource.CONSUMER));
+        Stream.of(
+                        Setting.list(KafkaSource.TOPICS, "Comma-separated remote topics to copy."),
+                        Setting.text(
+                                KafkaSource.PATTERN,
+                                "A regular expression that selects remote topics by their whole"
+                                        + " name."),
+                        Setting.list(
+                                EXCLUDED_CONFIGS,
+                                "Topic configs that do not follow the source, such as"
+                                        + " retention.ms."),
+                        Setting.flag(
+                                        FOLLOW_DELETIONS,
+                                        "Whether the source may delete copied records, by a later"
+                                                + " start offset or by configs that keep less.")
+                                .orElse("false"),
+                        Setting.text(
+                                        COMPRESSION,
+                                        "The codec of the copy, which its Kafka consumers must"
+                                                + " support.")
+                                .oneOf("zstd", "lz4", "snappy", "gzip", "none")
+                                .orElse("zstd"))
+                .forEach(it -> settings.add(it.in(GROUP)));
+        return settings;
+    }
+
+    @Override
+    public List<SettingFault> validate(Settings settings) {
+        List<SettingFault> faults = KafkaSource.faults(settings);
+        if (settings.has(ISOLATION)) {
+            faults.add(new SettingFault(ISOLATION, "is controlled by the connector: remove it"));
+        }
+        if (!RemoteConfigs.LINKED.containsAll(settings.list(EXCLUDED_CONFIGS))) {
+            faults.add(
+                    new SettingFault(
+                            EXCLUDED_CONFIGS,
+                            "may only name " + String.join(", ", RemoteConfigs.LINKED)));
+        }
+        return faults;
+    }
+
+    @Override
+    public String compression(Settings settings) {
+        return settings.text(COMPRESSION);
+    }
+
+    @Override
+    public boolean followsDeletions(Settings settings) {
+        return settings.flag(FOLLOW_DELETIONS);
+    }
+
+    @Override
+    public Guarantee guarantee(Settings settings) {
+        return Guarantee.EXACTLY_ONCE;
+    }
+
+    /** Uses the maximum number of tasks, among which the broker divides the topics. */
+    @Override
+    public int tasks(Settings settings, int maxTasks) {
+        return maxTasks;
+    }
+
+    @Override
+    public void test(TaskContext context) throws Exception {
+        Cluster.test(context.settings(), KafkaSource.CONSUMER);
+    }
+
+    @Override
+    public LinkTask task(TaskContext context) {
+        return new KafkaLinkTask(context.settings());
+    }
+}

@@ -1,0 +1,333 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/**
+ * Reads the committed records of a link's partitions, each from the end of its copy.
+ *
+ * <p>The checkpoint of a partition is the leader epoch of the last batch that was read, with which
+ * the consumer detects a truncated log. A partition that has lost copied records gets the
+ * checkpoint {@value #DIVERGED} and is never read again, because its offsets will be reused.
+ */
+final class KafkaLinkTask implements LinkTask {
+    private static final Duration WAIT = Duration.ofMillis(500);
+    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final String NO_EPOCH = "-1";
+    private static final String DIVERGED = "diverged";
+
+    private final Settings settings;
+    private final MetadataWatch watch = new MetadataWatch();
+    private final Map<TopicPartition, Cursor> cursors = new HashMap<>();
+    private final Map<String, RemoteTopic> topics = new HashMap<>();
+    private final List<Span> spans = new ArrayList<>();
+    private final List<String> topicWarnings = new ArrayList<>();
+    private final Set<TopicPartition> diverged = new HashSet<>();
+
+    /** The partitions that ended before their copies at the last assignment. */
+    private final Set<TopicPartition> shorter = new HashSet<>();
+
+    /** The topics that the link's user may not read. They are tried again at each assignment. */
+    private final Set<String> unreadable = new TreeSet<>();
+
+    /** The last range of each partition that was deleted unread. Kept across reconnections. */
+    private final Map<TopicPartition, Range> missed = new HashMap<>();
+
+    private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+    private @Nullable Admin admin;
+    private @Nullable RemoteTopics remote;
+
+    /** Notices metadata updates, of which the consumer informs its deserializers. */
+    private static final class MetadataWatch extends ByteArrayDeserializer
+            implements ClusterResourceListener {
+        private final AtomicBoolean updated = new AtomicBoolean();
+
+        @Override
+        public void onUpdate(ClusterResource cluster) {
+            updated.set(true);
+        }
+    }
+
+    KafkaLinkTask(Settings settings) {
+        this.settings = settings;
+    }
+
+    @Override
+    public void start(Map<String, String> positions) throws Exception {
+        cursors.clear();
+        topics.clear();
+        shorter.clear();
+        Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
+        config.putIfAbsent("default.api.timeout.ms", TIMEOUT_MILLIS);
+        try {
+            admin = Admin.create(adminConfig(config));
+            remote = new RemoteTopics(admin, settings);
+            config.putIfAbsent("max.poll.records", 10_000);
+            config.put("isolation.level", "read_committed");
+            config.put("allow.auto.create.topics", false);
+            config.put("enable.auto.commit", false);
+            config.put("auto.offset.reset", "none");
+            consumer = new KafkaConsumer<>(config, watch, new ByteArrayDeserializer());
+        } catch (RuntimeException e) {
+            throw Cluster.explain(e);
+        }
+    }
+
+    /** An admin client refuses a request timeout above the timeout of the whole call. */
+    private static Map<String, Object> adminConfig(Map<String, Object> consumerConfig) {
+        Map<String, Object> config = new HashMap<>(consumerConfig);
+        config.put("request.timeout.ms", config.get("default.api.timeout.ms"));
+        return config;
+    }
+
+    @Override
+    public List<RemoteTopic> topics(Predicate<String> share) throws Exception {
+        List<RemoteTopic> described;
+        topicWarnings.clear();
+        try {
+            described = remote.describe(share, topicWarnings);
+        } catch (ExecutionException e) {
+            throw Cluster.explain(e);
+        }
+        for (RemoteTopic topic : described) {
+            requireSameId(topic.name(), topic.id());
+        }
+        topics.clear();
+        described.forEach(it -> topics.put(it.name(), it));
+        return described;
+    }
+
+    /** Restarts the task, and so discards what it has fetched, if a topic has been replaced. */
+    private void requireSameId(String name, @Nullable UUID id) throws RetriableException {
+        RemoteTopic known = topics.get(name);
+        if (known != null && !known.id().equals(id)) {
+            throw new RetriableException("topic '" + name + "' was deleted in the source", null);
+        }
+    }
+
+    @Override
+    public void assign(List<Cursor> assigned) {
+        Map<TopicPartition, Cursor> before = Map.copyOf(cursors);
+        cursors.clear();
+        diverged.clear();
+        unreadable.clear();
+        for (Cursor cursor : assigned) {
+            var partition = new TopicPartition(cursor.topic(), cursor.partition());
+            if (cursor.checkpoint().equals(DIVERGED)) {
+                diverged.add(partition);
+            } else {
+                cursors.put(partition, cursor);
+            }
+        }
+        missed.keySet().retainAll(cursors.keySet());
+        consumer.assign(cursors.keySet());
+        cursors.forEach(
+                (partition, cursor) -> {
+                    if (!cursor.equals(before.get(partition))) {
+                        consumer.seek(partition, seekTarget(cursor));
+                    }
+                });
+        findShorterLogs();
+    }
+
+    private static OffsetAndMetadata seekTarget(Cursor cursor) {
+        Optional<Integer> epoch =
+                Optional.of(cursor.checkpoint())
+                        .filter(it -> !it.isEmpty() && !it.equals(NO_EPOCH))
+                        .map(Integer::valueOf);
+        return new OffsetAndMetadata(cursor.offset(), epoch, "");
+    }
+
+    /**
+     * Finds the logs that have twice in a row ended before their copies. The consumer cannot, if
+     * the source's leader epoch has gone back too: it ignores such metadata as stale.
+     */
+    private void findShorterLogs() {
+        Set<TopicPartition> before = Set.copyOf(shorter);
+        shorter.clear();
+        for (Map.Entry<TopicPartition, Cursor> each : List.copyOf(cursors.entrySet())) {
+            Cursor cursor = each.getValue();
+            Range range = topics.get(cursor.topic()).partitions().get(cursor.partition());
+            if (Math.max(range.start(), range.end()) < cursor.offset()) {
+                shorter.add(each.getKey());
+            }
+        }
+        shorter.stream().filter(before::contains).forEach(this::diverge);
+    }
+
+    @Override
+    public List<SourceRecord> poll() throws Exception {
+        try {
+            List<SourceRecord> records = cursors.isEmpty() ? List.of() : fetch();
+            // Only after a metadata update can the consumer fetch another topic of the same name.
+            if (watch.updated.getAndSet(false)) {
+                Map<String, UUID> ids = remote.ids();
+                for (String name : topics.keySet()) {
+                    requireSameId(name, ids.get(name));
+                }
+            }
+            return records;
+        } catch (KafkaException | ExecutionException e) {
+            throw Cluster.explain(e);
+        }
+    }
+
+    private List<SourceRecord> fetch() throws ExecutionException, InterruptedException {
+        List<SourceRecord> records = new ArrayList<>();
+        try {
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
+            polled.nextOffsets()
+                    .forEach((from, next) -> collect(from, polled.records(from), next, records));
+        } catch (LogTruncationException e) {
+            e.partitions().forEach(this::diverge);
+        } catch (OffsetOutOfRangeException e) {
+            for (TopicPartition partition : e.partitions()) {
+                skipOrDiverge(partition);
+            }
+        } catch (TopicAuthorizationException e) {
+            unreadable.addAll(e.unauthorizedTopics());
+            cursors.keySet().removeIf(it -> unreadable.contains(it.topic()));
+            consumer.assign(cursors.keySet());
+        }
+        return records;
+    }
+
+    private void collect(
+            TopicPartition from,
+            List<ConsumerRecord<byte[], byte[]>> polled,
+            OffsetAndMetadata next,
+            List<SourceRecord> records) {
+        long[] offsets = new long[polled.size()];
+        int count = 0;
+        for (ConsumerRecord<byte[], byte[]> record : polled) {
+            List<Header> headers = new ArrayList<>(0);
+            record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
+            offsets[count++] = record.offset();
+            records.add(
+                    new SourceRecord(
+                            from.topic(),
+                            from.partition(),
+                            record.timestamp(),
+                            record.key(),
+                            record.value(),
+                            headers,
+                            null));
+        }
+        String epoch = next.leaderEpoch().map(String::valueOf).orElse(NO_EPOCH);
+        long remoteEnd = next.offset() + consumer.currentLag(from).orElse(0);
+        spans.add(new Span(move(from, next.offset(), epoch), offsets, remoteEnd));
+    }
+
+    private Cursor move(TopicPartition partition, long offset, String checkpoint) {
+        var cursor = new Cursor(partition.topic(), partition.partition(), offset, checkpoint);
+        cursors.put(partition, cursor);
+        return cursor;
+    }
+
+    /** Handles an offset that is before the remote log's start or after its end. */
+    private void skipOrDiverge(TopicPartition partition)
+            throws ExecutionException, InterruptedException {
+        long offset = cursors.get(partition).offset();
+        long start = remote.startOffset(partition);
+        if (start > offset) {
+            missed.put(partition, new Range(offset, start));
+            spans.add(new Span(move(partition, start, NO_EPOCH), new long[0], -1));
+            consumer.seek(partition, start);
+        } else {
+            diverge(partition);
+        }
+    }
+
+    private void diverge(TopicPartition partition) {
+        Cursor last = move(partition, cursors.get(partition).offset(), DIVERGED);
+        spans.add(new Span(last, new long[0], -1));
+        diverged.add(partition);
+        cursors.remove(partition);
+        consumer.assign(cursors.keySet());
+    }
+
+    @Override
+    public List<Span> spans() {
+        List<Span> all = List.copyOf(spans);
+        spans.clear();
+        return all;
+    }
+
+    @Override
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (TopicPartition partition : diverged) {
+            warnings.add(
+                    ("partition %s is stopped, because the source has lost records that were"
+                                    + " copied. Delete the topic here to copy it again")
+                            .formatted(partition));
+        }
+        missed.forEach(
+                (partition, range) ->
+                        warnings.add(
+                                ("the source deleted the offsets %d to %d of partition %s before"
+                                                + " they were copied. Restart the link to clear"
+                                                + " this warning")
+                                        .formatted(range.start(), range.end() - 1, partition)));
+        for (String topic : unreadable) {
+            warnings.add(
+                    "topic '%s' is not copied: the link's user needs Read on it".formatted(topic));
+        }
+        warnings.addAll(topicWarnings);
+        return warnings;
+    }
+
+    @Override
+    public void stop() {
+        spans.clear();
+        if (consumer != null) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            consumer = null;
+        }
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+            admin = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

@@ -1,0 +1,140 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import io.mortise.spi.connector.LinkTask.Range;
+import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.Settings;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Describes the remote topics that a link selects. Methods block. */
+final class RemoteTopics {
+    private final Admin admin;
+    private final List<String> names;
+    private final Pattern pattern;
+    private final List<String> excludedConfigs;
+
+    RemoteTopics(Admin admin, Settings settings) {
+        this.admin = admin;
+        this.names = settings.list(KafkaSource.TOPICS);
+        this.pattern = Pattern.compile(settings.text(KafkaSource.PATTERN));
+        this.excludedConfigs = settings.list(KafkaLink.EXCLUDED_CONFIGS);
+    }
+
+    /** Returns the ids of the selected topics by name. Internal topics are never selected. */
+    Map<String, UUID> ids() throws ExecutionException, InterruptedException {
+        Map<String, UUID> ids = new TreeMap<>();
+        for (TopicListing topic : admin.listTopics().listings().get()) {
+            String name = topic.name();
+            if (names.isEmpty() ? pattern.matcher(name).matches() : names.contains(name)) {
+                ids.put(name, uuid(topic.topicId()));
+            }
+        }
+        return ids;
+    }
+
+    private static UUID uuid(Uuid id) {
+        return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+
+    /**
+     * Describes the selected topics of one task.
+     *
+     * @param warnings receives the topics that are omitted, each with the reason
+     */
+    List<RemoteTopic> describe(Predicate<String> share, List<String> warnings)
+            throws ExecutionException, InterruptedException {
+        List<String> found = ids().keySet().stream().filter(share).toList();
+        names.stream()
+                .filter(it -> share.test(it) && !found.contains(it))
+                .map(
+                        "the source has no topic '%s', or the link's user may not describe it"
+                                ::formatted)
+                .forEach(warnings::add);
+        var configs =
+                admin.describeConfigs(found.stream().map(RemoteTopics::resource).toList()).values();
+        Map<String, TopicDescription> topics = admin.describeTopics(found).allTopicNames().get();
+        ListOffsetsResult starts = offsets(topics.values(), OffsetSpec.earliest());
+        ListOffsetsResult ends = offsets(topics.values(), OffsetSpec.latest());
+        List<RemoteTopic> described = new ArrayList<>();
+        for (String name : found) {
+            TopicDescription topic = topics.get(name);
+            try {
+                Config config = configs.get(resource(name)).get();
+                described.add(
+                        new RemoteTopic(
+                                name,
+                                uuid(topic.topicId()),
+                                RemoteConfigs.linked(config, excludedConfigs),
+                                ranges(topic, starts, ends)));
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof AuthorizationException)) {
+                    throw e;
+                }
+                warnings.add(
+                        "topic '%s' is not copied: the link's user needs DescribeConfigs on it"
+                                .formatted(name));
+            }
+        }
+        return described;
+    }
+
+    private static ConfigResource resource(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    }
+
+    private ListOffsetsResult offsets(Collection<TopicDescription> topics, OffsetSpec which) {
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        for (TopicDescription topic : topics) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                request.put(new TopicPartition(topic.name(), i), which);
+            }
+        }
+        return admin.listOffsets(request, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED));
+    }
+
+    private static List<Range> ranges(
+            TopicDescription topic, ListOffsetsResult starts, ListOffsetsResult ends)
+            throws ExecutionException, InterruptedException {
+        List<Range> ranges = new ArrayList<>();
+        for (int i = 0; i < topic.partitions().size(); i++) {
+            var partition = new TopicPartition(topic.name(), i);
+            ranges.add(
+                    new Range(
+                            starts.partitionResult(partition).get().offset(),
+                            ends.partitionResult(partition).get().offset()));
+        }
+        return ranges;
+    }
+
+    /** Returns the first offset of a partition. */
+    long startOffset(TopicPartition partition) throws ExecutionException, InterruptedException {
+        return admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                .partitionResult(partition)
+                .get()
+                .offset();
+    }
+}

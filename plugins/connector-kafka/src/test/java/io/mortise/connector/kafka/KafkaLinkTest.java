@@ -1,0 +1,521 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.connector.testing.ApacheKafka;
+import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.FolderCopy;
+import io.mortise.connector.testing.KafkaContent;
+import io.mortise.spi.testing.FreePorts;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/** Links from Apache Kafka to an embedded broker. */
+@Tag("system")
+@Tag("no-rerun")
+class KafkaLinkTest {
+    private static final String PLUGIN = "connector-kafka";
+
+    private static ApacheKafka kafka;
+    private static Admin source;
+
+    @TempDir private Path data;
+
+    @BeforeAll
+    static void start() throws Exception {
+        kafka =
+                new ApacheKafka(
+                        FreePorts.next(),
+                        """
+                        log.retention.hours=2160
+                        log.cleaner.backoff.ms=200
+                        log.cleaner.dedupe.buffer.size=8388608
+                        transaction.state.log.num.partitions=1
+                        """);
+        source = admin(kafka.bootstrap());
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        source.close();
+        kafka.close();
+    }
+
+    @Test
+    void copiesTransactionalAndTrimmedTopicsWithTheirOffsets() throws Exception {
+        create("a.ledger", 3, Map.of());
+        create("a.trimmed", 1, Map.of());
+        create("a.stamped", 1, Map.of("message.timestamp.type", "LogAppendTime"));
+        writeTransactions("a.ledger");
+        write("a.trimmed", 500);
+        write("a.stamped", 5);
+        trim("a.trimmed", 321);
+        try (var producer = producer(kafka.bootstrap(), Map.of())) {
+            var headers = new RecordHeaders().add("none", null).add("m.r", new byte[] {0, -1});
+            producer.send(new ProducerRecord<>("a.trimmed", 0, 1_000L, null, null, headers)).get();
+        }
+
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "a[.].*", ", \"tasks.max\": 2");
+
+            assertThat(awaitEqual(broker, "a.ledger")).hasSize(3 + 60);
+            assertThat(awaitEqual(broker, "a.trimmed")).startsWith("a.trimmed-0 from 321 to 501");
+            assertThat(awaitEqual(broker, "a.stamped")).hasSize(1 + 5);
+            assertThat(config(broker, "a.ledger", "retention.ms")).isEqualTo("7776000000");
+            assertThat(config(broker, "a.stamped", "message.timestamp.type"))
+                    .isEqualTo("LogAppendTime");
+        }
+        writeTransactions("a.ledger");
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            assertThat(awaitEqual(broker, "a.ledger")).hasSize(3 + 120);
+            assertThat(broker.status("old").path("lastError").asText()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCompactedCopyThatEndsInAGapIsReadableToItsEnd() throws Exception {
+        create(
+                "compacted",
+                1,
+                Map.of(
+                        "cleanup.policy", "compact",
+                        "segment.ms", "100",
+                        "min.cleanable.dirty.ratio", "0"));
+        write("compacted", 300);
+        ConnectorBroker.await(
+                () -> {
+                    write("compacted", 1);
+                    return !KafkaContent.of(kafka.bootstrap(), "compacted").get(1).startsWith("0 ");
+                },
+                () -> "Kafka does not compact");
+        List<String> copy;
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "compacted", "");
+            ConnectorBroker.await(() -> latest(broker).size() == 7, () -> "no copy");
+            write("compacted", 20);
+            ConnectorBroker.await(() -> latest(broker).equals(latest(null)), () -> "no copy");
+            try (var producer = producer(kafka.bootstrap(), Map.of("transactional.id", "gap"))) {
+                producer.initTransactions();
+                transact(producer, "compacted", 1, false);
+            }
+
+            // One record is left of each key once this broker has compacted too.
+            ConnectorBroker.await(
+                    () -> {
+                        List<String> here = KafkaContent.of(broker.bootstrap(), "compacted");
+                        List<String> there = KafkaContent.of(kafka.bootstrap(), "compacted");
+                        return here.size() == 1 + 7 && here.getFirst().equals(there.getFirst());
+                    },
+                    () -> "not compacted: " + KafkaContent.of(broker.bootstrap(), "compacted"));
+            copy = KafkaContent.of(broker.bootstrap(), "compacted");
+            assertThat(KafkaContent.of(kafka.bootstrap(), "compacted")).containsAll(copy);
+        }
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            assertThat(KafkaContent.of(broker.bootstrap(), "compacted")).isEqualTo(copy);
+        }
+    }
+
+    /** Returns the last record of each key in the copy, or without a broker in the source. */
+    private static Map<String, String> latest(@Nullable ConnectorBroker broker) {
+        return KafkaContent.of(broker == null ? kafka.bootstrap() : broker.bootstrap(), "compacted")
+                .stream()
+                .skip(1)
+                .collect(Collectors.toMap(it -> it.split("'", 3)[1], it -> it, (_, last) -> last));
+    }
+
+    @Test
+    void aCopyTakesLittleMoreSpaceThanItsSource() throws Exception {
+        var random = new Random(1);
+        List<String> codecs = List.of("none", "lz4", "gzip", "zstd");
+        for (String codec : codecs) {
+            create("size." + codec, 1, Map.of());
+            Map<String, Object> batching =
+                    Map.of("compression.type", codec, "linger.ms", 100, "batch.size", 500_000);
+            try (var producer = producer(kafka.bootstrap(), batching)) {
+                for (int i = 0; i < 20_000; i++) {
+                    String value =
+                            "{\"device\": %d, \"celsius\": %d, \"site\": \"north\"}"
+                                    .formatted(random.nextInt(5_000), random.nextInt(40));
+                    producer.send(new ProducerRecord<>("size." + codec, "k" + i % 100, value));
+                }
+            }
+        }
+
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            link(broker, "size[.].*", "");
+
+            for (String codec : codecs) {
+                assertThat(awaitEqual(broker, "size." + codec)).hasSize(1 + 20_000);
+                assertThat(bytes(local, "size." + codec))
+                        .as(codec)
+                        .isBetween(1L, bytes(source, "size." + codec) * 12 / 10);
+            }
+        }
+    }
+
+    private static long bytes(Admin admin, String topic) throws Exception {
+        int node = admin.describeCluster().nodes().get().iterator().next().id();
+        return admin.describeLogDirs(List.of(node)).descriptions().get(node).get().values().stream()
+                .map(it -> it.replicaInfos().get(new TopicPartition(topic, 0)))
+                .filter(Objects::nonNull)
+                .mapToLong(it -> it.size())
+                .sum();
+    }
+
+    @Test
+    void onlyTheLinkWritesUntilItIsDeleted() throws Exception {
+        create("owned", 1, Map.of());
+        write("owned", 3);
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            broker.topic("owned", 1);
+            link(broker, "owned", "");
+            awaitEqual(broker, "owned");
+
+            assertThatThrownBy(() -> broker.produce("owned", "k", "v"))
+                    .hasMessageContaining("read-only copy that link 'old' writes");
+            assertThatThrownBy(() -> broker.publish("owned/k", "v")).hasMessageContaining("PUBACK");
+            assertThatThrownBy(() -> broker.publish("$delayed/1/owned/k", "v"))
+                    .hasMessageContaining("PUBACK");
+            try (var producer = producer(broker.bootstrap(), Map.of("transactional.id", "t"))) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                assertThatThrownBy(() -> producer.send(new ProducerRecord<>("owned", "v")).get())
+                        .hasMessageContaining("read-only copy");
+                producer.abortTransaction();
+            }
+            Map.of(
+                            "{\"configs\": {\"link.owner\": null}}", "mortise link delete",
+                            "{\"configs\": {\"delivery.delay.ms\": 5}}", "while link 'old' writes",
+                            "{\"configs\": {\"durability\": \"OS\"}}", "while link 'old' writes",
+                            "{\"partitions\": 2}", "Add them there")
+                    .forEach(
+                            (change, why) ->
+                                    assertThatThrownBy(
+                                                    () ->
+                                                            broker.request(
+                                                                    "PATCH",
+                                                                    "/topics/owned",
+                                                                    change))
+                                            .hasMessageContaining(why));
+            assertThatThrownBy(
+                            () ->
+                                    broker.request(
+                                            "POST",
+                                            "/topics",
+                                            "{\"name\": \"x\", \"configs\": {\"link.owner\":"
+                                                    + " \"old\"}}"))
+                    .hasMessageContaining("is set by a link");
+            assertThatThrownBy(() -> update(broker, "\"errors.tolerance\": \"all\""))
+                    .hasMessageContaining("is not for links");
+            assertThatThrownBy(() -> update(broker, "\"type\": \"source\""))
+                    .hasMessageContaining("its type cannot change");
+            write("owned", 2);
+            assertThat(awaitEqual(broker, "owned")).startsWith("owned-0 from 0 to 5");
+
+            broker.request("DELETE", "/connectors/old", null);
+
+            ConnectorBroker.await(
+                    () -> {
+                        broker.produce("owned", "k", "own");
+                        return true;
+                    },
+                    () -> "still read-only");
+            assertThat(broker.read("owned", 6).getLast().offset()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void aTopicWithRecordsOrADelayIsLeftAlone() throws Exception {
+        for (String topic : List.of("b.used", "b.free", "b.forbidden")) {
+            create(topic, 1, Map.of());
+            write(topic, 3);
+        }
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            create("b.delayed", 1, Map.of());
+            broker.request(
+                    "POST",
+                    "/topics",
+                    """
+                    {"name": "b.delayed", "partitions": 1,
+                     "configs": {"delivery.delay.ms": 1}}
+                    """);
+            broker.topic("b.used", 1);
+            broker.produce("b.used", "k", "mine");
+            broker.connector("old", PLUGIN, "b.used,b.free,b.delayed", settings("b[.].*", ""));
+
+            awaitEqual(broker, "b.free");
+            awaitWarning(broker, "topic 'b.used' is not copied: it has had records here");
+            awaitWarning(broker, "topic 'b.delayed' is not copied: it has a delivery.delay.ms");
+            awaitWarning(broker, "topic 'b.forbidden' is not copied: the link may not write");
+            broker.produce("b.used", "k", "mine too");
+            broker.produce("b.delayed", "k", "mine");
+            assertThat(broker.read("b.used", 2)).allMatch(it -> it.value().startsWith("mine"));
+        }
+    }
+
+    @Test
+    void aLinkToItsOwnClusterLocksNoTopic() throws Exception {
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            broker.topic("self", 1);
+            String settings = settings("self", "").replace(kafka.bootstrap(), broker.bootstrap());
+            broker.connector("old", PLUGIN, "", settings);
+
+            awaitWarning(broker, "the source is this cluster");
+            broker.produce("self", "k", "v");
+        }
+    }
+
+    @Test
+    void partitionsAndConfigsFollowButDeletionsOnlyOnRequest() throws Exception {
+        create("changing", 1, Map.of());
+        write("changing", 10);
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "changing", "");
+            awaitEqual(broker, "changing");
+
+            trim("changing", 4);
+            source.createPartitions(Map.of("changing", NewPartitions.increaseTo(2))).all().get();
+            alter("changing", "retention.ms", "86400000");
+            alter("changing", "max.message.bytes", "2000000");
+
+            awaitWarning(broker, "keeps more than its source, which has {retention.ms=86400000}");
+            ConnectorBroker.await(
+                    () -> config(broker, "changing", "max.message.bytes").equals("2000000"),
+                    () -> "the config does not follow");
+            assertThat(config(broker, "changing", "retention.ms")).isEqualTo("7776000000");
+            assertThat(KafkaContent.of(broker.bootstrap(), "changing"))
+                    .contains("changing-0 from 0 to 10", "changing-1 from 0 to 0");
+
+            update(broker, "\"follow.deletions\": true");
+            write("changing", 10);
+
+            awaitEqual(broker, "changing");
+            assertThat(config(broker, "changing", "retention.ms")).isEqualTo("86400000");
+        }
+    }
+
+    @Test
+    void recordsThatWereDeletedUnreadAreReported() throws Exception {
+        create("missed", 1, Map.of());
+        write("missed", 2);
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "missed", "");
+            List<String> early = awaitEqual(broker, "missed").subList(1, 3);
+            broker.request("POST", "/connectors/old/pause", null);
+            assertThatThrownBy(() -> broker.request("DELETE", "/connectors/old/positions", null))
+                    .hasMessageContaining("resumes at the ends of its topics");
+            write("missed", 8);
+            trim("missed", 7);
+            broker.request("POST", "/connectors/old/resume", null);
+
+            awaitWarning(broker, "deleted the offsets 2 to 6 of partition missed-0");
+            assertThat(broker.read("missed", 5))
+                    .map(it -> it.offset())
+                    .containsExactly(0L, 1L, 7L, 8L, 9L);
+            assertThat(KafkaContent.of(broker.bootstrap(), "missed")).containsAll(early);
+        }
+    }
+
+    @Test
+    void aRecreatedTopicIsCopiedOnlyAfterItsCopyIsDeleted() throws Exception {
+        create("again", 1, Map.of());
+        write("again", 2);
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "again", "");
+            List<String> copy = awaitEqual(broker, "again");
+
+            source.deleteTopics(List.of("again")).all().get();
+            create("again", 1, Map.of());
+            write("again", 50);
+
+            awaitWarning(broker, "the source has another topic of this name");
+            assertThat(KafkaContent.of(broker.bootstrap(), "again")).isEqualTo(copy);
+            broker.request("DELETE", "/topics/again", null);
+            assertThat(awaitEqual(broker, "again")).hasSize(1 + 50);
+        }
+    }
+
+    @Test
+    void aPartitionStopsForGoodIfTheSourceLosesCopiedRecords() throws Exception {
+        create("c.lost", 1, Map.of());
+        create("c.kept", 1, Map.of());
+        write("c.lost", 5);
+        write("c.kept", 5);
+        List<String> copy;
+        FolderCopy earlier = kafka.copyData();
+        write("c.lost", 5);
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "c[.].*", "");
+            copy = awaitEqual(broker, "c.lost");
+            awaitEqual(broker, "c.kept");
+        }
+        kafka.restartFrom(earlier);
+        write("c.lost", 20);
+
+        for (int life = 1; life <= 2; life++) {
+            write("c.kept", 5);
+            try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+                awaitWarning(broker, "partition c.lost-0 is stopped");
+                assertThat(awaitEqual(broker, "c.kept")).hasSize(1 + 5 + 5 * life);
+                assertThat(KafkaContent.of(broker.bootstrap(), "c.lost")).isEqualTo(copy);
+                assertThat(broker.request("GET", "/health", null).toString())
+                        .contains("source-incomplete");
+            }
+        }
+    }
+
+    private static String settings(String pattern, String more) {
+        return """
+        {"type": "link", "bootstrap.servers": "%s", "source.topics.pattern": "%s"%s}
+        """
+                .formatted(kafka.bootstrap(), pattern, more);
+    }
+
+    private static void link(ConnectorBroker broker, String pattern, String more) throws Exception {
+        broker.connector("old", PLUGIN, "", settings(pattern, more));
+    }
+
+    private static void update(ConnectorBroker broker, String settings) throws Exception {
+        broker.request("PATCH", "/connectors/old", "{\"settings\": {" + settings + "}}");
+    }
+
+    /** Waits until a copy equals its source, and returns the content. */
+    private static List<String> awaitEqual(ConnectorBroker broker, String topic) throws Exception {
+        List<String> copy = new ArrayList<>();
+        var status = new StringBuilder();
+        ConnectorBroker.await(
+                () -> {
+                    status.replace(0, status.length(), broker.status("old").toString());
+                    copy.clear();
+                    copy.addAll(KafkaContent.of(broker.bootstrap(), topic));
+                    return !copy.isEmpty()
+                            && copy.equals(KafkaContent.of(kafka.bootstrap(), topic));
+                },
+                () -> topic + " differs: " + copy.stream().limit(5).toList() + ", " + status);
+        return copy;
+    }
+
+    private static void awaitWarning(ConnectorBroker broker, String text) {
+        var status = new StringBuilder();
+        ConnectorBroker.await(
+                () -> {
+                    status.replace(0, status.length(), broker.status("old").toString());
+                    return status.indexOf(text) >= 0;
+                },
+                () -> "no '" + text + "' in " + status);
+    }
+
+    private static String config(ConnectorBroker broker, String topic, String name)
+            throws Exception {
+        return broker.request("GET", "/topics/" + topic, null).path("configs").path(name).asText();
+    }
+
+    private static Admin admin(String bootstrap) {
+        return Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap));
+    }
+
+    private static void create(String topic, int partitions, Map<String, String> configs)
+            throws Exception {
+        source.createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(configs)))
+                .all()
+                .get();
+    }
+
+    private static void alter(String topic, String name, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+        source.incrementalAlterConfigs(
+                        Map.of(
+                                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                                List.of(change)))
+                .all()
+                .get();
+    }
+
+    private static void trim(String topic, long offset) throws Exception {
+        source.deleteRecords(
+                        Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
+    }
+
+    private static KafkaProducer<String, String> producer(
+            String bootstrap, Map<String, Object> more) {
+        Map<String, Object> config = new HashMap<>(more);
+        config.put("bootstrap.servers", bootstrap);
+        return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+    }
+
+    private static void write(String topic, int count) throws Exception {
+        try (var producer = producer(kafka.bootstrap(), Map.of())) {
+            send(producer, topic, count);
+        }
+    }
+
+    /** Sends records with seven different keys. */
+    private static void send(KafkaProducer<String, String> producer, String topic, int count)
+            throws Exception {
+        List<Future<?>> results = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            var record = new ProducerRecord<>(topic, "k" + i % 7, UUID.randomUUID().toString());
+            record.headers().add("n", new byte[] {(byte) i});
+            results.add(producer.send(record));
+        }
+        for (Future<?> result : results) {
+            result.get();
+        }
+    }
+
+    /** Commits 60 records, between and before aborted ones. */
+    private static void writeTransactions(String topic) throws Exception {
+        try (var producer = producer(kafka.bootstrap(), Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            for (int i = 0; i < 7; i++) {
+                transact(producer, topic, 20, i % 2 == 1);
+            }
+        }
+    }
+
+    private static void transact(
+            KafkaProducer<String, String> producer, String topic, int count, boolean commit)
+            throws Exception {
+        producer.beginTransaction();
+        send(producer, topic, count);
+        if (commit) {
+            producer.commitTransaction();
+        } else {
+            producer.abortTransaction();
+        }
+    }
+}

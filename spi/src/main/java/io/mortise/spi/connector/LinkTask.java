@@ -1,0 +1,75 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.connector;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * A running task of a {@link LinkConnector}. The broker calls {@link #start} with no positions,
+ * then {@link #topics} and {@link #assign}, and repeats these two every few seconds between polls.
+ *
+ * <p>The end of each local log is the position, so the positions of records are not used, and
+ * neither are {@link #positions}, {@link #committed(List)} and {@link #skipped}.
+ *
+ * @since 1.1
+ */
+@ConsumerType
+public interface LinkTask extends SourceTask {
+    /**
+     * Describes the remote topics that the link's settings select.
+     *
+     * @param share accepts the names of the topics that belong to this task
+     */
+    List<RemoteTopic> topics(Predicate<String> share) throws Exception;
+
+    /** Replaces the partitions to read. They belong to the last result of {@link #topics}. */
+    void assign(List<Cursor> cursors) throws Exception;
+
+    /**
+     * Returns the progress of the last {@link #poll}. Its records are those of the first span,
+     * followed by those of the second, and so on.
+     */
+    List<Span> spans();
+
+    /**
+     * A topic of the remote cluster.
+     *
+     * @param id differs from that of an earlier topic with the same name; all zeros if unknown
+     * @param configs the topic configs that the copy should have
+     * @param partitions the readable offsets of each partition, in the order of their numbers
+     */
+    record RemoteTopic(String name, UUID id, Map<String, String> configs, List<Range> partitions) {
+        public RemoteTopic {
+            configs = Map.copyOf(configs);
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /** The offsets from {@code start} (inclusive) to {@code end} (exclusive). */
+    record Range(long start, long end) {}
+
+    /**
+     * A place in a partition.
+     *
+     * @param offset the next offset to read
+     * @param checkpoint what the task needs to notice that the remote log has lost earlier records;
+     *     empty before the first span, and never empty in a span. The broker stores each change
+     *     before the span's records, so it may be newer than the offset, and should rarely change
+     */
+    record Cursor(String topic, int partition, long offset, String checkpoint) {}
+
+    /**
+     * The progress in one partition.
+     *
+     * @param next the place after the span, which also covers the offsets that have no record
+     * @param offsets the offset of each record, ascending; may be empty
+     * @param remoteEnd the readable end of the remote partition, or -1 if it is unknown
+     */
+    @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
+    record Span(Cursor next, long[] offsets, long remoteEnd) {}
+}

@@ -4,6 +4,7 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -26,6 +30,8 @@ import java.util.Map;
         subcommands = {
             LinkCommands.Create.class,
             LinkCommands.Status.class,
+            LinkCommands.Sync.class,
+            LinkCommands.ExportRules.class,
             LinkCommands.Delete.class
         })
 final class LinkCommands {
@@ -80,7 +86,7 @@ final class LinkCommands {
         }
     }
 
-    @Command(name = "status", description = "Shows how far each partition is copied.")
+    @Command(name = "status", description = "Shows the lag of partitions, and the groups.")
     static final class Status extends BrokerCommand {
         @Mixin private OutputFormat output = new OutputFormat();
 
@@ -108,7 +114,81 @@ final class LinkCommands {
                         text(lag, "lag"));
             }
             table.print(out());
-            out().println("not carried: offsets of groups, users, ACLs, quotas and share groups");
+            if (link.has("groups")) {
+                var groups = new Table("GROUP", "STATE");
+                link.path("groups").forEach(it -> groups.row(text(it, "name"), text(it, "state")));
+                groups.print(out());
+            }
+            out().println(
+                            "not carried: groups outside source.groups, share groups, users, ACLs"
+                                    + " and quotas. See 'mortise link export'");
+        }
+    }
+
+    @Command(
+            name = "sync",
+            description =
+                    "Copies the offsets of groups now. Fails unless the named ones are exact.")
+    static final class Sync extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--group",
+                paramLabel = "NAME",
+                required = true,
+                description = "A group whose consumers have stopped; may be given again.")
+        private List<String> groups = List.of();
+
+        @Override
+        void run(ControlClient broker) {
+            link(broker, name);
+            Map<String, String> states = new HashMap<>();
+            broker.send("POST", "/connectors/" + encoded(name) + "/sync", null)
+                    .path("groups")
+                    .forEach(it -> states.put(text(it, "name"), text(it, "state")));
+            for (String group : groups) {
+                String state = states.getOrDefault(group, "");
+                if (!state.equals("FOLLOWING")) {
+                    throw CommandFailure.refused("group '" + group + "' " + explain(state));
+                }
+                out().println("group '" + group + "' has the offsets of the source");
+            }
+        }
+
+        private static String explain(String state) {
+            return switch (state) {
+                case "WAITING" -> "is ahead of the copy, or cannot be stored yet. Try again";
+                case "MOVED" -> "has had a member or a commit here, so the link leaves it alone";
+                default -> "is not in source.groups, or has no offsets in the linked topics";
+            };
+        }
+    }
+
+    @Command(
+            name = "export",
+            description = "Prints the source's ACLs as a manifest, and names what is not carried.")
+    static final class ExportRules extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Override
+        void run(ControlClient broker) {
+            String tenant = text(link(broker, name), "tenant");
+            JsonNode access =
+                    broker.send("POST", "/connectors/" + encoded(name) + "/source-access", null);
+            PrintWriter out = plainOut();
+            access.path("omissions")
+                    .forEach(it -> out.println("# Not carried. " + Printable.line(it.asText())));
+            // JSON is valid YAML, and quotes the names.
+            out.println("tenant: " + TextNode.valueOf(tenant));
+            if (!access.path("rules").isEmpty()) {
+                out.println("rules:");
+                access.path("rules").forEach(rule -> out.println("  - " + rule));
+            }
+            if (out.checkError()) {
+                throw CommandFailure.refused("cannot write the export");
+            }
         }
     }
 
@@ -126,13 +206,15 @@ final class LinkCommands {
 
         @Override
         void run(ControlClient broker) {
-            JsonNode status = link(broker, name).path("status");
+            JsonNode link = link(broker, name);
+            JsonNode status = link.path("status");
             boolean current =
                     text(status, "state").equals("RUNNING")
                             && text(status, "lastError").isEmpty()
                             && status.path("lag")
                                     .valueStream()
-                                    .allMatch(it -> it.path("lag").asLong() == 0);
+                                    .allMatch(it -> it.path("lag").asLong() == 0)
+                            && !link.path("groups").findValuesAsText("state").contains("WAITING");
             if (!current && !force) {
                 throw CommandFailure.misused(
                         ("the copies of link '%s' may be incomplete, and cannot be linked again."

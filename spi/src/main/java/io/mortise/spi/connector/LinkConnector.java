@@ -4,6 +4,8 @@ package io.mortise.spi.connector;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.List;
+
 /**
  * A source that copies the topics of another cluster with their names, partitions and offsets. The
  * broker creates these topics, and refuses all other writers until the link is deleted. The tasks
@@ -27,6 +29,40 @@ public interface LinkConnector extends SourceConnector {
      * start offset or by changing a topic's retention or compaction.
      */
     boolean followsDeletions(Settings settings);
+
+    /**
+     * Returns the groups whose offsets follow the source, as names or as prefixes that end in
+     * {@code *}. The broker checks the rights of the link's author to them.
+     */
+    List<String> groups(Settings settings);
+
+    /**
+     * Reads the access rules of the remote cluster, for an operator to review. This method may
+     * block, and is interrupted if it takes too long.
+     */
+    SourceAccess access(TaskContext context) throws Exception;
+
+    /**
+     * Who may do what in the remote cluster.
+     *
+     * @param omissions sentences that name what no rule can carry, such as passwords and quotas
+     */
+    record SourceAccess(List<Rule> rules, List<String> omissions) {
+        public SourceAccess {
+            rules = List.copyOf(rules);
+            omissions = List.copyOf(omissions);
+        }
+    }
+
+    /** An access rule, with the fields and values that it has in a manifest. */
+    record Rule(
+            String effect,
+            String principal,
+            String host,
+            String resource,
+            String patternType,
+            String pattern,
+            String operation) {}
 
     @Override
     default TaskPlacement placement(Settings settings) {

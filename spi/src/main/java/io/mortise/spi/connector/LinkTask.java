@@ -37,6 +37,17 @@ public interface LinkTask extends SourceTask {
     List<Span> spans();
 
     /**
+     * Returns the committed offsets of the groups that {@link LinkConnector#groups} selects, by
+     * group. They are limited to the assigned partitions that still continue their copies.
+     *
+     * @throws RetriableException if they are unavailable, which does not stop the copying
+     */
+    Map<String, List<GroupOffset>> groupOffsets() throws Exception;
+
+    /** The offset that a remote group has committed in a partition, with its metadata. */
+    record GroupOffset(String topic, int partition, long offset, String metadata) {}
+
+    /**
      * A topic of the remote cluster.
      *
      * @param id differs from that of an earlier topic with the same name; all zeros if unknown

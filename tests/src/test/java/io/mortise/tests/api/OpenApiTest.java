@@ -42,13 +42,13 @@ import java.util.Map;
 @Timeout(180)
 @Tag("system")
 class OpenApiTest {
-    private static final String SINK =
+    static final String SINK =
             """
             package made;
             import io.mortise.spi.connector.*;
             import java.util.*;
             public class Sink implements ConnectorProvider, SinkConnector, SinkTask {
-                public List<Connector> connectors() { return List.of(this); }
+                public List<Connector> connectors() { return List.of(this, new Link()); }
                 public String name() { return "nowhere"; }
                 public String description() { return "Drops what it gets."; }
                 public List<Setting> settings() { return List.of(); }
@@ -57,6 +57,31 @@ class OpenApiTest {
                 public SinkTask task(TaskContext context) { return this; }
                 public Map<SinkPartition, Long> start(List<SinkPartition> all) { return Map.of(); }
                 public void put(List<SinkRecord> records, Rejections rejections) {}
+                public void stop() {}
+                public void close() {}
+            }
+            class Link implements LinkConnector, LinkTask {
+                public String name() { return "link"; }
+                public String description() { return "Finds no topics."; }
+                public List<Setting> settings() { return List.of(Setting.list("groups", "Groups.")); }
+                public void test(TaskContext context) {}
+                public Guarantee guarantee(Settings settings) { return Guarantee.EXACTLY_ONCE; }
+                public String compression(Settings settings) { return "none"; }
+                public boolean followsDeletions(Settings settings) { return false; }
+                public List<String> groups(Settings settings) { return settings.list("groups"); }
+                public SourceAccess access(TaskContext context) {
+                    var rule = new Rule("allow", "User:a", "*", "topic", "literal", "t", "read");
+                    return new SourceAccess(List.of(rule), List.of("Quotas"));
+                }
+                public LinkTask task(TaskContext context) { return this; }
+                public void start(Map<String, String> positions) {}
+                public List<RemoteTopic> topics(java.util.function.Predicate<String> share) {
+                    return List.of();
+                }
+                public void assign(List<Cursor> cursors) {}
+                public List<SourceRecord> poll() { return List.of(); }
+                public List<Span> spans() { return List.of(); }
+                public Map<String, List<GroupOffset>> groupOffsets() { return Map.of(); }
                 public void stop() {}
                 public void close() {}
             }
@@ -339,6 +364,11 @@ class OpenApiTest {
         api.call(200, "DELETE", "/connectors/c/positions", "");
         api.post("/connectors/c/resume", "");
         api.post("/connectors/c/replay", "");
+        api.post("/connectors", "{'name': 'l', 'plugin': 'sink', 'settings': {'type': 'link'}}");
+        api.await("/connectors/l", it -> it.at("/status/state").asText().equals("RUNNING"));
+        api.post("/connectors/l/sync", "");
+        api.post("/connectors/l/source-access", "");
+        api.call(200, "DELETE", "/connectors/l", "");
 
         plansBeside(installed);
         api.call(200, "DELETE", "/connectors/c", "");

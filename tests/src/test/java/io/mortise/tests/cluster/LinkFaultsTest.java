@@ -18,9 +18,17 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +38,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,12 +106,40 @@ final class LinkFaultsTest {
             assertThat(kcat(active.bootstrap()))
                     .hasSize(commits.get() * 10)
                     .isEqualTo(kcat(kafka.bootstrap()));
+            groupResumesWhereItStopped(kafka, cluster, active);
             assertThat(active.command("link", "status", "old"))
                     .contains("RUNNING")
                     .containsPattern("trimmed +0 +101 +0")
                     .doesNotContain("problem");
+            String export = active.command("link", "export", "old");
             assertThat(active.command("link", "delete", "old")).contains("writable");
             aTopicInMemoryIsNotLinked(cluster, active, linkFile(tls));
+            rulesApply(export, active);
+        }
+    }
+
+    private static void groupResumesWhereItStopped(
+            ApacheKafka kafka, ClusterProcesses cluster, BrokerProcess node) throws Exception {
+        try (Admin admin =
+                Admin.create(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()))) {
+            admin.alterConsumerGroupOffsets(
+                            "billing",
+                            Map.of(new TopicPartition("trimmed", 0), new OffsetAndMetadata(99)))
+                    .all()
+                    .get();
+        }
+        cluster.await("the group's offsets", () -> syncs(node, "billing"));
+        assertThat(syncs(node, "unknown")).isFalse();
+        assertThat(ChildProcess.run("kcat -b " + node.bootstrap() + " -G billing -e -q trimmed"))
+                .containsExactly("old 99", "open");
+    }
+
+    private static boolean syncs(BrokerProcess node, String group) {
+        try {
+            return node.command("link", "sync", "old", "--group", group)
+                    .contains("has the offsets");
+        } catch (IOException refused) {
+            return false;
         }
     }
 
@@ -144,6 +179,8 @@ final class LinkFaultsTest {
         advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://localhost:%4$d
         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,RELAYED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
         controller.quorum.voters=1@127.0.0.1:%3$d
+        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+        super.users=User:ANONYMOUS
         sasl.enabled.mechanisms=SCRAM-SHA-512
         listener.name.relayed.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
         transaction.state.log.num.partitions=1
@@ -160,6 +197,46 @@ final class LinkFaultsTest {
             var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
             admin.alterUserScramCredentials(
                             List.of(new UserScramCredentialUpsertion("link", scram, "secret")))
+                    .all()
+                    .get();
+            admin.createAcls(
+                            List.of(
+                                    acl("User:link", ResourceType.TOPIC, "*", AclOperation.READ),
+                                    acl(
+                                            "User:link",
+                                            ResourceType.TOPIC,
+                                            "*",
+                                            AclOperation.DESCRIBE_CONFIGS),
+                                    acl(
+                                            "User:link",
+                                            ResourceType.GROUP,
+                                            "*",
+                                            AclOperation.DESCRIBE),
+                                    acl(
+                                            "User:link",
+                                            ResourceType.CLUSTER,
+                                            "kafka-cluster",
+                                            AclOperation.DESCRIBE),
+                                    acl(
+                                            "User:app",
+                                            ResourceType.TRANSACTIONAL_ID,
+                                            "pay",
+                                            AclOperation.WRITE),
+                                    acl(
+                                            "Group:staff",
+                                            ResourceType.TOPIC,
+                                            "ledger",
+                                            AclOperation.READ),
+                                    new AclBinding(
+                                            new ResourcePattern(
+                                                    ResourceType.TOPIC,
+                                                    "hr.",
+                                                    PatternType.PREFIXED),
+                                            new AccessControlEntry(
+                                                    "User:*",
+                                                    "*",
+                                                    AclOperation.ALL,
+                                                    AclPermissionType.DENY))))
                     .all()
                     .get();
             Map<String, String> compacted =
@@ -183,6 +260,28 @@ final class LinkFaultsTest {
         }
     }
 
+    private static AclBinding acl(
+            String principal, ResourceType type, String name, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", operation, AclPermissionType.ALLOW));
+    }
+
+    /** Applies an export, before which the link has granted nothing. */
+    private void rulesApply(String export, BrokerProcess node) throws IOException {
+        assertThat(export)
+                .contains("SCRAM users, whose passwords Kafka does not reveal: link")
+                .contains("Quotas: unknown")
+                .containsPattern("# Not carried.*Group:staff");
+        assertThat(node.command("acl", "list")).doesNotContain("User:link");
+        node.command("apply", Files.writeString(folder.resolve("rules.yaml"), export).toString());
+        assertThat(node.command("acl", "list").lines().filter(it -> it.contains("User:")))
+                .hasSize(6)
+                .anyMatch(it -> it.matches("(?i)(?=.*deny)(?=.*prefix)(?=.*hr[.]).*"))
+                .anyMatch(it -> it.matches("(?i)(?=.*User:app)(?=.*transaction)(?=.*write).*"));
+        assertThat(node.command("acl", "list")).doesNotContain("Group:staff");
+    }
+
     private String linkFile(TlsCheck tls) throws IOException {
         String settings =
                 """
@@ -193,6 +292,7 @@ final class LinkFaultsTest {
                 ssl.truststore.type: PEM
                 ssl.truststore.location: %s
                 source.topics: [ledger, customers, trimmed]
+                source.groups: billing
                 errors.retry.delay.max.ms: 1000
                 """
                         .formatted(tls.port(), tls.certificate());
@@ -201,8 +301,8 @@ final class LinkFaultsTest {
 
     private static void subscriberSeesNewRecords(ApacheKafka kafka, BrokerProcess node)
             throws Exception {
-        String subscribe = "stdbuf -oL mosquitto_sub -d -p %d -q 1 -t 'trimmed/#' -v -C 1";
-        try (var subscriber = ChildProcess.bash(subscribe.formatted(node.mqttPort()));
+        String subscribe = "stdbuf -oL mosquitto_sub -d -q 1 -t 'trimmed/#' -v -C 1 -p ";
+        try (var subscriber = ChildProcess.bash(subscribe + node.mqttPort());
                 var producer = producer(Map.of("bootstrap.servers", kafka.bootstrap()))) {
             subscriber.await("SUBACK");
             producer.send(new ProducerRecord<>("trimmed", "door", "open")).get();
@@ -265,9 +365,9 @@ final class LinkFaultsTest {
     /** The two sides compact at different times, so only each key's last record is compared. */
     private static void awaitEqual(ApacheKafka kafka, ClusterProcesses cluster, String topic)
             throws InterruptedException {
-        Function<List<String>, Collection<String>> compared =
+        Function<List<String>, List<String>> compared =
                 lines -> topic.equals("customers") ? lastOfEachKey(lines) : lines;
-        Supplier<Collection<String>> source =
+        Supplier<List<String>> source =
                 () -> compared.apply(KafkaContent.of(kafka.bootstrap(), topic));
         if (!cluster.holdsEventually(
                 () -> compared.apply(read(cluster, topic)).equals(source.get()))) {

@@ -45,6 +45,7 @@ enum Scope {
                     GET,PATCH,DELETE /connectors/{name}; POST /connectors/{name}/pause
                     POST /connectors/{name}/resume; POST /connectors/{name}/restart
                     POST /connectors/{name}/replay; POST /connectors/{name}/tasks/{task}/restart
+                    POST /connectors/{name}/sync; POST /connectors/{name}/source-access
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}
                     POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback

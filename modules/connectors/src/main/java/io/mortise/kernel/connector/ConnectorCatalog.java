@@ -151,6 +151,12 @@ public final class ConnectorCatalog {
                 : checks.declaredTopics(plugin, definition, ProcessorConnector::outputs);
     }
 
+    /** Returns the groups that a link writes. Empty in the cases of {@link #outputs}. */
+    public List<String> linkedGroups(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin == null ? List.of() : checks.linkedGroups(plugin, definition);
+    }
+
     /**
      * Returns the topics that a processor uses as tables. Empty in the cases of {@link #outputs}.
      */

@@ -141,6 +141,10 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new ConnectorCatalog(plugins, checks);
     }
 
+    public Links links() {
+        return stores.links();
+    }
+
     /** Returns the registry of plugins. */
     public ConnectorHost host() {
         return host;
@@ -368,6 +372,18 @@ public final class ConnectorRuntime implements AutoCloseable {
                     group.connector().test(new HostedTaskContext(group, 0, 0, ""));
                     return true;
                 });
+    }
+
+    /** Reads the access rules of a link's source. Blocks. */
+    public LinkConnector.SourceAccess sourceAccess(String name) {
+        try (TaskGroup group = group(existing(metadata.image(), name), () -> {})) {
+            if (!(group.connector() instanceof LinkConnector link)) {
+                throw new RefusedException(
+                        Reason.UNSUPPORTED, "connector " + name + " is not a link");
+            }
+            return PluginCall.call(
+                    group, () -> link.access(new HostedTaskContext(group, 0, 0, "")));
+        }
     }
 
     /**

@@ -12,7 +12,8 @@ public record ConnectorStores(
         Positions positions,
         Transactions transactions,
         RetainedRecords retained,
-        WriteCounter writes) {
+        WriteCounter writes,
+        Links links) {
     /** Counts the records that sources and processors append. Thread-safe. */
     @FunctionalInterface
     public interface WriteCounter {

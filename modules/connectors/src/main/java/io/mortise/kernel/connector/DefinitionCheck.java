@@ -241,6 +241,22 @@ final class DefinitionCheck {
                 });
     }
 
+    /** Returns the groups of a link with valid settings, and otherwise an empty list. */
+    List<String> linkedGroups(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        return PluginCall.call(
+                plugin.context(),
+                Redaction.NONE,
+                () -> {
+                    if (!(plugin.connector(definition.settings()) instanceof LinkConnector link)) {
+                        return List.of();
+                    }
+                    var checked = settings.check(link, definition.settings());
+                    return checked.faults().isEmpty()
+                            ? link.groups(checked.connector())
+                            : List.of();
+                });
+    }
+
     /** Returns the error for an invalid topic name, for which a connector would wait forever. */
     private static String noTopic(String topic) {
         return "'"

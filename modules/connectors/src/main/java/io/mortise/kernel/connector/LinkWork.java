@@ -6,6 +6,7 @@ import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.kernel.partition.LinkedPartition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkTask;
@@ -47,6 +48,8 @@ final class LinkWork implements TaskThread.Work {
     private final LinkTopics topics;
     private final LinkBatches batches;
     private final LinkTask task;
+    private final LinkGroups groups;
+    private final Registration registration;
     private final Map<String, String> stored = new HashMap<>();
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
@@ -72,7 +75,10 @@ final class LinkWork implements TaskThread.Work {
                         followsDeletions,
                         this::isShare);
         this.batches = new LinkBatches(connector.compression(context.settings()));
+        Links links = ((LocalBackend) group.backend()).links(); // A link runs on the active node.
+        this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
+        this.registration = links.add(context.connector(), groups);
     }
 
     private boolean isShare(String topic) {
@@ -198,8 +204,10 @@ final class LinkWork implements TaskThread.Work {
         List<Span> spans = thread.call(task::spans);
         thread.call(() -> write(records, spans));
         counts.written(records.size());
+        thread.call(() -> groups.follow(task, logs));
         thread.warn(
-                Stream.concat(thread.call(task::warnings).stream(), topicWarnings.stream())
+                Stream.of(thread.call(task::warnings), topicWarnings, groups.warnings())
+                        .flatMap(List::stream)
                         .toList());
         if (spans.isEmpty()
                 && nanoTime() - beforeNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
@@ -248,6 +256,7 @@ final class LinkWork implements TaskThread.Work {
 
     @Override
     public void close() {
+        registration.close();
         task.close();
     }
 }

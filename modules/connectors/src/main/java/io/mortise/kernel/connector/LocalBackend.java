@@ -51,6 +51,10 @@ final class LocalBackend implements TaskBackend {
         this.tenant = definition.tenant();
     }
 
+    Links links() {
+        return stores.links();
+    }
+
     @Override
     public long epoch(String name) throws InterruptedException {
         lock.lockInterruptibly();

@@ -203,7 +203,8 @@ final class ConnectorNode implements AutoCloseable {
                         positions,
                         transactions,
                         new RetainedRecords(() -> null, scheduler, clock),
-                        (_, _, _) -> {});
+                        (_, _, _) -> {},
+                        new Links(() -> null));
         runtime =
                 new ConnectorRuntime(
                         metadata, connectorServices, stores, null, secrets, id -> null);

@@ -12,10 +12,12 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Copies topics of a remote Kafka cluster with their offsets and configs. */
 final class KafkaLink implements LinkConnector {
+    static final String GROUPS = "source.groups";
     static final String EXCLUDED_CONFIGS = "topic.configs.exclude";
     private static final String COMPRESSION = "compression";
     private static final String FOLLOW_DELETIONS = "follow.deletions";
@@ -41,6 +43,10 @@ final class KafkaLink implements LinkConnector {
                                 KafkaSource.PATTERN,
                                 "A regular expression that selects remote topics by their whole"
                                         + " name."),
+                        Setting.list(
+                                GROUPS,
+                                "The consumer groups whose offsets follow: names, and prefixes that"
+                                        + " end in *."),
                         Setting.list(
                                 EXCLUDED_CONFIGS,
                                 "Topic configs that do not follow the source, such as"
@@ -83,6 +89,23 @@ final class KafkaLink implements LinkConnector {
     @Override
     public boolean followsDeletions(Settings settings) {
         return settings.flag(FOLLOW_DELETIONS);
+    }
+
+    @Override
+    public List<String> groups(Settings settings) {
+        return settings.list(GROUPS);
+    }
+
+    @Override
+    public SourceAccess access(TaskContext context) throws Exception {
+        Map<String, Object> config = Cluster.config(context.settings(), KafkaSource.CONSUMER);
+        config.put("default.api.timeout.ms", 10_000);
+        config.put("request.timeout.ms", 5_000);
+        try {
+            return Cluster.ask(config, RemoteAccess::read);
+        } catch (Exception e) {
+            throw Cluster.explain(e);
+        }
     }
 
     @Override

@@ -290,6 +290,17 @@ final class KafkaLinkTask implements LinkTask {
     }
 
     @Override
+    public Map<String, List<GroupOffset>> groupOffsets() throws Exception {
+        Set<TopicPartition> continued = new HashSet<>(cursors.keySet());
+        continued.removeAll(shorter);
+        try {
+            return new RemoteGroups(admin, settings.list(KafkaLink.GROUPS)).offsets(continued);
+        } catch (ExecutionException e) {
+            throw new RetriableException(String.valueOf(Cluster.explain(e).getMessage()), e);
+        }
+    }
+
+    @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (TopicPartition partition : diverged) {

@@ -17,11 +17,14 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -394,6 +398,111 @@ class KafkaLinkTest {
                         .contains("source-incomplete");
             }
         }
+    }
+
+    @Test
+    void groupsFollowUntilTheyAreUsedHere() throws Exception {
+        create("read", 1, Map.of());
+        write("read", 100);
+        for (String group : List.of("app.joins", "app.commits", "app.stays", "other")) {
+            commit(source, group, 10);
+        }
+        commit(source, "ahead", 103);
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            link(broker, "read", ", \"source.groups\": \"app.*,ahead\"");
+            awaitEqual(broker, "read");
+            awaitGroups(
+                    broker,
+                    "ahead=WAITING app.commits=FOLLOWING app.joins=FOLLOWING app.stays=FOLLOWING");
+            assertThat(committed(local, "app.stays")).isEqualTo("10 'at 10'");
+            assertThat(committed(local, "ahead")).isEqualTo("100 ''");
+            assertThat(committed(local, "other")).isEqualTo("none");
+
+            write("read", 5);
+            awaitEqual(broker, "read");
+            commit(source, "app.joins", 42);
+            commit(local, "app.commits", 77);
+            assertThat(sync(broker))
+                    .isEqualTo(
+                            "ahead=FOLLOWING app.commits=MOVED app.joins=FOLLOWING"
+                                    + " app.stays=FOLLOWING");
+            assertThat(committed(local, "ahead")).isEqualTo("103 'at 103'");
+
+            Map<String, Object> config =
+                    Map.of(
+                            "bootstrap.servers",
+                            broker.bootstrap(),
+                            "group.id",
+                            "app.joins",
+                            "enable.auto.commit",
+                            false,
+                            "auto.offset.reset",
+                            "none");
+            var text = new StringDeserializer();
+            try (var consumer = new KafkaConsumer<>(config, text, text)) {
+                consumer.subscribe(List.of("read"));
+                assertThat(consumer.poll(Duration.ofSeconds(60)).iterator().next().offset())
+                        .isEqualTo(42);
+                assertThat(sync(broker)).contains("app.joins=MOVED");
+            }
+        }
+        for (String group : List.of("app.joins", "app.commits", "app.stays")) {
+            commit(source, group, 90);
+        }
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            awaitGroups(
+                    broker,
+                    "ahead=FOLLOWING app.commits=MOVED app.joins=MOVED app.stays=FOLLOWING");
+            assertThat(committed(local, "app.stays")).isEqualTo("90 'at 90'");
+            assertThat(committed(local, "app.joins")).isEqualTo("42 'at 42'");
+            assertThat(committed(local, "app.commits")).isEqualTo("77 'at 77'");
+            awaitWarning(broker, "group 'app.joins' has moved here, but has since committed");
+
+            commit(source, "app.stays", 3);
+            ConnectorBroker.await(
+                    () -> committed(local, "app.stays").equals("3 'at 3'"), () -> "no reset");
+
+            update(broker, "\"source.groups\": \"ahead\"");
+            awaitGroups(broker, "ahead=FOLLOWING");
+            local.deleteConsumerGroups(List.of("app.commits")).all().get();
+            update(broker, "\"source.groups\": \"app.commits\"");
+            awaitGroups(broker, "app.commits=FOLLOWING");
+            assertThat(committed(local, "app.commits")).isEqualTo("90 'at 90'");
+        }
+    }
+
+    private static void commit(Admin admin, String group, long offset) throws Exception {
+        var committed = new OffsetAndMetadata(offset, "at " + offset);
+        admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition("read", 0), committed))
+                .all()
+                .get();
+    }
+
+    private static String committed(Admin admin, String group) throws Exception {
+        OffsetAndMetadata found =
+                admin.listConsumerGroupOffsets(group)
+                        .partitionsToOffsetAndMetadata()
+                        .get()
+                        .get(new TopicPartition("read", 0));
+        return found == null ? "none" : found.offset() + " '" + found.metadata() + "'";
+    }
+
+    /** Makes a pass over the groups, and returns their states. */
+    private static String sync(ConnectorBroker broker) throws Exception {
+        return broker.request("POST", "/connectors/old/sync", null)
+                .path("groups")
+                .valueStream()
+                .map(it -> it.path("name").asText() + "=" + it.path("state").asText())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static void awaitGroups(ConnectorBroker broker, String expected) {
+        var states = new StringBuilder();
+        ConnectorBroker.await(
+                () -> expected.contentEquals(states.replace(0, states.length(), sync(broker))),
+                states::toString);
     }
 
     private static String settings(String pattern, String more) {

@@ -20,6 +20,7 @@ import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.AppendGuard;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupImports;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolTransactions;
@@ -38,6 +39,7 @@ final class KafkaServer
         implements Protocol,
                 AppendGuard,
                 ConsumerGroupChanges,
+                ConsumerGroupImports,
                 ProtocolTransactions,
                 TopicNaming,
                 TenantSettings,
@@ -124,6 +126,12 @@ final class KafkaServer
     @Override
     public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
         return changes.delete(tenant, name);
+    }
+
+    @Override
+    public CompletionStage<Void> importOffsets(
+            TenantId tenant, String group, List<Import> offsets) {
+        return changes.importOffsets(tenant, group, offsets);
     }
 
     @Override

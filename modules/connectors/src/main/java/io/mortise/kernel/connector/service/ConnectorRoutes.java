@@ -14,6 +14,7 @@ import io.mortise.kernel.config.Features;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.CopyGuard;
+import io.mortise.kernel.connector.Links;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -96,6 +97,12 @@ final class ConnectorRoutes {
         routes.altering(
                 router, "POST", one + "/tasks/{task}/restart", routes.limited(routes::restartTask));
         routes.altering(router, "POST", one + "/replay", routes::replay);
+        routes.altering(router, "POST", one + "/sync", routes.limited(routes::sync));
+        routes.altering(
+                router,
+                "POST",
+                one + "/source-access",
+                routes.limited(call -> connectors.sourceAccess(call.variable("name"))));
         routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
         routes.altering(router, "POST", one + "/try", routes::tryExisting);
         routes.altering(router, "PATCH", positions, routes.limited(routes::move));
@@ -159,6 +166,7 @@ final class ConnectorRoutes {
         requireOnTopics(rights, connector, source ? Operation.WRITE : Operation.READ);
         if (connectors.catalog().isLink(connector)) {
             LINK_OPERATIONS.forEach(operation -> requireOnTopics(rights, connector, operation));
+            judgeGroups(rights, connector);
         }
         for (String table : connectors.catalog().tables(connector)) {
             rights.requireWholeTopic(connector.tenant(), Operation.READ, table);
@@ -169,6 +177,22 @@ final class ConnectorRoutes {
         String letters = ConnectorRuntime.deadLetterTopic(connector);
         if (letters != null) {
             rights.requireWholeTopic(connector.tenant(), Operation.WRITE, letters);
+        }
+    }
+
+    /**
+     * Requires the right to commit for each group of a link. A prefix may include groups that are
+     * denied, so it needs the right to change the rules.
+     */
+    private void judgeGroups(CallerRights rights, ConnectorDefinition link) {
+        for (String group : connectors.catalog().linkedGroups(link)) {
+            rights.require(link.tenant(), Operation.READ, ResourceType.GROUP, group);
+            if (group.endsWith("*") && rights.onBroker(Operation.ALTER) != null) {
+                throw new RefusedException(
+                        Reason.NOT_AUTHORIZED,
+                        "the groups '%s' need 'alter' on the cluster: name them one by one"
+                                .formatted(group));
+            }
         }
     }
 
@@ -382,6 +406,12 @@ final class ConnectorRoutes {
         return positions(name);
     }
 
+    private Object sync(AdminCall call) {
+        String name = call.variable("name");
+        connectors.links().sync(name, connectors.status(name).tasks().size());
+        return row(name);
+    }
+
     private Object replay(AdminCall call) {
         String name = call.variable("name");
         connectors.replay(name);
@@ -411,6 +441,10 @@ final class ConnectorRoutes {
         row.put("paused", definition.paused());
         ConnectorStatus status = connectors.status(definition.name());
         row.put("status", status);
+        List<Links.GroupStatus> groups = connectors.links().groups(definition.name());
+        if (!groups.isEmpty()) {
+            row.put("groups", groups);
+        }
         return row;
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.kernel.connector.ConnectorPool;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
 import io.mortise.kernel.connector.ConnectorStores;
+import io.mortise.kernel.connector.Links;
 import io.mortise.kernel.connector.ProcessorMemory;
 import io.mortise.kernel.connector.RetainedRecords;
 import io.mortise.kernel.connector.SinkLags;
@@ -34,6 +35,7 @@ import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Registration;
+import io.mortise.spi.protocol.ConsumerGroupImports;
 
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +99,12 @@ public final class ConnectorService implements NodeService {
                                                 : null,
                                 environment.scheduler(),
                                 environment.clock()),
-                        load == null ? (_, _, _) -> {} : load::countWrites);
+                        load == null ? (_, _, _) -> {} : load::countWrites,
+                        new Links(
+                                () ->
+                                        node.protocols()
+                                                .with(ConsumerGroupImports.class)
+                                                .get("kafka")));
         if (node.cluster() != null) {
             pool =
                     core.closings()

@@ -180,6 +180,37 @@ paths:
         '200': {$ref: '#/components/responses/Connector'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /connectors/{name}/source-access:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: readSourceAccess
+      tags: [connectors]
+      summary: Read the access rules of a link's source
+      description: Needs `alter` on the connector, which must be a link. Changes nothing.
+      responses:
+        '200':
+          description: The rules
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rules, omissions]
+                properties:
+                  rules: {type: array, items: {$ref: '#/components/schemas/Texts'}, description: With the fields of a manifest's rules}
+                  omissions: {type: array, items: {type: string}, description: "What no rule can carry, such as passwords and quotas"}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/sync:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: syncConnector
+      tags: [connectors]
+      summary: Copy the offsets of a link's groups now
+      description: Needs `alter` on the connector, which must be a running link.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /connectors/{name}/tasks/{task}/restart:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}]
     post:
@@ -424,6 +455,15 @@ components:
         topics: {type: array, items: {type: string}}
         settings: {$ref: '#/components/schemas/Texts', description: Secrets are shown as ***}
         paused: {type: boolean}
+        groups:
+          type: array
+          description: The groups that a running link has found in its source
+          items:
+            type: object
+            required: [name, state]
+            properties:
+              name: {type: string}
+              state: {type: string, enum: [FOLLOWING, WAITING, MOVED]}
         status:
           allOf:
             - {$ref: '#/components/schemas/ConnectorState'}

@@ -9,8 +9,11 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupImports;
+import io.mortise.spi.protocol.ConsumerGroupImports.Import;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
@@ -18,9 +21,12 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +89,70 @@ public final class GroupChanges {
 
     private CompletionStage<Void> commit(
             Groups groups, TenantId tenant, String name, List<Position> positions) {
+        return commitAll(
+                groups,
+                tenant,
+                name,
+                positions.stream()
+                        .map(it -> new Commit(it.topic(), it.partition(), it.offset(), ""))
+                        .toList());
+    }
+
+    private record Commit(String topic, int partition, long offset, String metadata) {}
+
+    /** See {@link ConsumerGroupImports#importOffsets}. */
+    public CompletionStage<Void> importOffsets(TenantId tenant, String name, List<Import> offsets) {
+        Groups groups = coordinators.find(tenant);
+        if (groups == null) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(Reason.NOT_READY, "the group coordinator is starting"));
+        }
+        List<Commit> commits =
+                offsets.stream()
+                        .map(
+                                it ->
+                                        new Commit(
+                                                it.topic(),
+                                                it.partition(),
+                                                it.offset(),
+                                                it.metadata()))
+                        .toList();
+        return groups.fetchOffsets(
+                        GroupListing.client(ApiKeys.OFFSET_FETCH),
+                        new OffsetFetchRequestGroup().setGroupId(name).setTopics(null),
+                        false)
+                .thenAccept(present -> requireReplaceable(name, present, offsets))
+                .thenCompose(_ -> commitAll(groups, tenant, name, commits));
+    }
+
+    private static void requireReplaceable(
+            String group, OffsetFetchResponseGroup present, List<Import> offsets) {
+        check(group, present.errorCode());
+        Map<TopicPartition, Long> committed = new HashMap<>();
+        for (var topic : present.topics()) {
+            for (var partition : topic.partitions()) {
+                check(group, partition.errorCode());
+                committed.put(
+                        new TopicPartition(topic.name(), partition.partitionIndex()),
+                        partition.committedOffset());
+            }
+        }
+        for (Import wanted : offsets) {
+            var partition = new TopicPartition(wanted.topic(), wanted.partition());
+            long offset = committed.getOrDefault(partition, -1L);
+            if (offset >= 0 && (offset < wanted.lowest() || offset > wanted.highest())) {
+                throw new RefusedException(
+                        Reason.IN_USE,
+                        "group '%s' has committed offset %d of %s here"
+                                .formatted(group, offset, partition));
+            }
+        }
+    }
+
+    private CompletionStage<Void> commitAll(
+            Groups groups, TenantId tenant, String name, List<Commit> commits) {
         Map<String, OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
-        for (Position position : positions) {
+        for (Commit position : commits) {
             Topic topic = topics.find(tenant, position.topic());
             if (topic == null) {
                 return CompletableFuture.failedFuture(
@@ -102,7 +170,8 @@ public final class GroupChanges {
                     .add(
                             new OffsetCommitRequestPartition()
                                     .setPartitionIndex(position.partition())
-                                    .setCommittedOffset(position.offset()));
+                                    .setCommittedOffset(position.offset())
+                                    .setCommittedMetadata(position.metadata()));
         }
         var commit =
                 new OffsetCommitRequestData()

@@ -1,0 +1,110 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.protocol.ConsumerGroupImports;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Connects the running tasks of links with the local groups and the admin API. Thread-safe. */
+public final class Links {
+    private static final long SYNC_SECONDS = 30;
+
+    private final Supplier<@Nullable ConsumerGroupImports> imports;
+    private final Map<LinkGroups, String> running = new ConcurrentHashMap<>();
+
+    /** The state of a group. If its partitions differ, the last of these applies. */
+    public enum GroupState {
+        /** It has the offsets that the source had at the last pass. */
+        FOLLOWING,
+        /** An offset is beyond the copy, or could not be stored. */
+        WAITING,
+        /** It has had a local member or commit, so the link leaves it alone. */
+        MOVED
+    }
+
+    /** The state of one group of a link. */
+    public record GroupStatus(String name, GroupState state) {}
+
+    /**
+     * Creates the registry.
+     *
+     * @param imports supplies the protocol that has the groups, or null while it is not running
+     */
+    public Links(Supplier<@Nullable ConsumerGroupImports> imports) {
+        this.imports = imports;
+    }
+
+    @Nullable ConsumerGroupImports imports() {
+        return imports.get();
+    }
+
+    Registration add(String link, LinkGroups groups) {
+        running.put(groups, link);
+        return () -> running.remove(groups);
+    }
+
+    private Stream<LinkGroups> tasks(String link) {
+        return running.entrySet().stream()
+                .filter(it -> it.getValue().equals(link))
+                .map(Map.Entry::getKey);
+    }
+
+    /** Returns the groups of a link, sorted by name; none for another connector. */
+    public List<GroupStatus> groups(String link) {
+        Map<String, GroupState> merged = new TreeMap<>();
+        BinaryOperator<GroupState> last = BinaryOperator.maxBy(Comparator.naturalOrder());
+        tasks(link)
+                .forEach(
+                        it ->
+                                it.states()
+                                        .forEach((name, state) -> merged.merge(name, state, last)));
+        return merged.entrySet().stream()
+                .map(it -> new GroupStatus(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    /**
+     * Has each task of a link make a pass over its groups, and blocks until all have done so.
+     *
+     * @param taskCount the number of tasks that the link should have
+     * @throws RefusedException if the link is not running, or the pass fails
+     */
+    public void sync(String link, int taskCount) {
+        CompletableFuture<?>[] passes =
+                tasks(link).map(LinkGroups::requestPass).toArray(CompletableFuture[]::new);
+        if (passes.length == 0 || passes.length < taskCount) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "connector " + link + " is not a running link: see its status");
+        }
+        TaskGroup.unchecked(() -> await(link, CompletableFuture.allOf(passes)));
+    }
+
+    private static boolean await(String link, CompletableFuture<Void> passes)
+            throws InterruptedException {
+        try {
+            passes.get(SYNC_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            throw new RefusedException(
+                    Reason.NOT_READY, "link " + link + " cannot read its groups: see its status");
+        }
+    }
+}

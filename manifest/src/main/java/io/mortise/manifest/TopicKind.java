@@ -90,7 +90,7 @@ final class TopicKind implements Kind {
 
     /** Returns true if a link has created the topic and manages its configs. */
     private static boolean isLinked(JsonNode row) {
-        return row.path("configs").has("link.owner");
+        return !row.path("configs").path("link.owner").asText().isEmpty();
     }
 
     private void create(Planner planner, Planner.Validated topic) {

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
 import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -70,7 +71,7 @@ public final class LinkRules {
         if (image.connectors().find(owner) == null) {
             throw new RefusedException(Reason.NOT_READY, "link '" + owner + "' has been deleted");
         }
-        String present = topic == null ? null : topic.configs().get(OWNER);
+        String present = topic == null ? null : LinkOwner.of(topic.configs());
         if (present != null && !present.equals(owner)) {
             throw new RefusedException(Reason.IN_USE, "it belongs to link '" + present + "'");
         }
@@ -89,7 +90,7 @@ public final class LinkRules {
 
     /** Refuses a client's request for more partitions than the source has. */
     static void checkGrowth(@Nullable TopicEntry topic) {
-        if (topic != null && topic.configs().containsKey(OWNER)) {
+        if (topic != null && LinkOwner.of(topic.configs()) != null) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "topic '%s' has the partitions of the source of link '%s'. Add them there"
@@ -99,7 +100,7 @@ public final class LinkRules {
 
     /** Refuses configs with which a linked topic could not keep the offsets of its source. */
     static void checkConfigs(TopicConfigs configs) {
-        String owner = configs.own().get(OWNER);
+        String owner = LinkOwner.of(configs.own());
         REQUIRED.forEach(
                 (key, value) -> {
                     if (owner != null && !value.equals(configs.own().get(key))) {

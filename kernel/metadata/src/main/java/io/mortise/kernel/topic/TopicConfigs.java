@@ -32,7 +32,6 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
     static Map<String, String> checked(Map<String, String> configs) {
         Map<String, String> checked = new TreeMap<>();
         configs.forEach((name, value) -> checked.put(name, TopicConfigKey.of(name).checked(value)));
-        checked.remove(TopicConfigKey.LINK_OWNER.key, ""); // Tools send the default back.
         return checked;
     }
 
@@ -48,7 +47,6 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
                 changed.put(key.key, key.checked(value));
             }
         }
-        changed.remove(TopicConfigKey.LINK_OWNER.key, "");
         return new TopicConfigs(changed, defaults);
     }
 

@@ -364,5 +364,6 @@ final class TopicDecisions {
     private void checkFeatureLevel(TopicConfigs configs) {
         tierRules.requireLevel(
                 configs, TopicConfigKey.MESSAGE_PUBLISHER_ENABLE, FeatureLevel.JOURNAL_GROUPS);
+        tierRules.requireLevel(configs, TopicConfigKey.LINK_OWNER, FeatureLevel.LINKS);
     }
 }

@@ -131,6 +131,8 @@ final class BrokerTopicsTest {
         assertThatThrownBy(() -> await(topics.move(topic.id(), "segment")))
                 .hasMessageContaining("moving a topic needs feature level 18");
         assertThat(await(topics.create(spec("new", 1, configs))).configs()).isEqualTo(configs);
+        assertThatThrownBy(() -> await(topics.create(spec("copy", 1, Map.of("link.owner", "")))))
+                .hasMessageContaining("link.owner needs feature level 22");
     }
 
     @Test

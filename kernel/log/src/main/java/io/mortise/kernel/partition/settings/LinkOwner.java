@@ -8,6 +8,8 @@ import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+
 /** The topic config that makes a link the only writer of a topic (ADR 121). */
 public final class LinkOwner {
     /** The name of the topic config that names the link. */
@@ -17,7 +19,13 @@ public final class LinkOwner {
 
     /** Returns the name of the link that owns a topic, or null. */
     public static @Nullable String of(Topic topic) {
-        return topic.configs().get(OWNER);
+        return of(topic.configs());
+    }
+
+    /** Like {@link #of(Topic)}. The empty default names no link, also if a tool has set it. */
+    public static @Nullable String of(Map<String, String> configs) {
+        String owner = configs.getOrDefault(OWNER, "");
+        return owner.isEmpty() ? null : owner;
     }
 
     /** Returns the refusal for a writer other than the link. Clients do not retry it. */

@@ -225,8 +225,8 @@ public final class MemberBundles {
         BundleFile fetched = fetchIfAbsent(entry);
         try {
             BundleStore.VerifiedBundle bundle = store.verified(entry);
-            host.requireRunnable(bundle);
-            host.upgrades().trial(bundle);
+            host.checks().requireRunnable(bundle);
+            host.changes().upgrades().trial(bundle);
         } catch (RefusedException refused) {
             if (fetched != null) {
                 store.discard(fetched);
@@ -283,7 +283,7 @@ public final class MemberBundles {
     }
 
     private void reportFailure(String id) {
-        FailedUpgrade failure = host.upgrades().failure(id);
+        FailedUpgrade failure = host.changes().upgrades().failure(id);
         if (failure == null) {
             failureAges.remove(id);
         } else if (failureAges.merge(id, 1, Integer::sum) % REPORT_INTERVAL == 1) {
@@ -303,7 +303,7 @@ public final class MemberBundles {
         if (entry != null) {
             fetchIfAbsent(entry);
         }
-        host.follow(id, former, entry);
+        host.changes().follow(id, former, entry);
         followed.compute(id, (_, _) -> entry);
         hasUnusedFiles = true;
     }

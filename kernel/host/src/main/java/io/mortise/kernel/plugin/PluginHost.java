@@ -6,11 +6,8 @@ import static io.mortise.kernel.plugin.PluginSlots.shutDown;
 
 import static java.util.Comparator.reverseOrder;
 
-import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.PluginSection;
-import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
-import io.mortise.kernel.plugin.BundleStore.StoredBundle;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -22,12 +19,10 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -46,17 +41,11 @@ public final class PluginHost implements AutoCloseable {
     private final LifecycleLimits limits;
     private final BundleStore store;
     private final BundleInspection inspection;
-    private final BundleVerification verification;
+    private final BundleChecks checks;
+    private final PluginChanges changes;
     private final LoaderLeaks leaks;
-    private final PluginUpgrades upgrades;
     private final Activators activators = new Activators();
     private final PluginSlots slots;
-
-    /** Serializes installs, upgrades and uninstalls. */
-    private final ReentrantLock changing = new ReentrantLock();
-
-    /** Null on a single node. */
-    private volatile @Nullable MemberBundles member;
 
     private volatile boolean drains = true;
 
@@ -79,11 +68,9 @@ public final class PluginHost implements AutoCloseable {
         this.hold = hold;
         this.limits = limits;
         this.inspection = new BundleInspection(store.exports());
-        this.verification =
-                new BundleVerification(
-                        inspection, store.exports(), PluginHost.class.getClassLoader());
         this.leaks = new LoaderLeaks(store.heapDump());
-        this.upgrades = new PluginUpgrades(this, store);
+        this.checks = new BundleChecks(store, inspection, settings);
+        this.changes = new PluginChanges(this, store, checks);
     }
 
     /** Registers the activator of an SPI interface. Call it before any plugin is started. */
@@ -93,29 +80,12 @@ public final class PluginHost implements AutoCloseable {
 
     /** Makes changes reach all members of a cluster. Call it after {@link #addBundles}. */
     public void shareWith(BundlePeers peers) throws IOException {
-        var withdrawals = new UpgradeWithdrawals(this, peers, scheduler, changing);
-        member = new MemberBundles(this, store, peers, withdrawals);
+        changes.shareWith(peers, scheduler);
     }
 
     /** Returns the bundles of a cluster's member, or null on a single node. */
     public @Nullable MemberBundles member() {
-        return member;
-    }
-
-    StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
-            throws IOException {
-        StoredBundle kept = store.keep(received, descriptor, origin);
-        if (member != null) {
-            member.distribute(kept);
-        }
-        return kept;
-    }
-
-    private PluginStatus changed(PluginStatus status) {
-        if (member != null) {
-            member.changed(status.id());
-        }
-        return status;
+        return changes.member();
     }
 
     /** Returns why a plugin has no usable bundle, or null if it has one or is not installed. */
@@ -124,53 +94,8 @@ public final class PluginHost implements AutoCloseable {
         return slot != null && slot.unit() instanceof AbsentUnit absent ? absent.fault() : null;
     }
 
-    /** Throws a {@link RefusedException} if this node's SPI or settings do not fit a bundle. */
-    void requireRunnable(BundleStore.VerifiedBundle bundle) throws IOException {
-        requireNoFaults(bundle.file());
-        PluginDescriptor descriptor = bundle.contents().descriptor();
-        PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id()));
-    }
-
-    private void requireNoFaults(BundleFile file) throws IOException {
-        List<String> faults = verification.faults(file);
-        if (!faults.isEmpty()) {
-            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
-        }
-    }
-
-    /**
-     * Applies another node's installation, upgrade or removal. Only a storage plugin, or the next
-     * version of a running plugin, is started.
-     *
-     * @param former the entry that the plugin reflects, or null
-     */
-    void follow(String id, @Nullable PluginEntry former, @Nullable PluginEntry entry)
-            throws IOException {
-        PluginSlot old = slots.find(id);
-        PluginEntry upgrade = entry == null || entry.hash().isEmpty() ? null : entry;
-        if (old != null && upgrade != null && upgrades.follow(old, former, upgrade)) {
-            return;
-        }
-        if (old != null) {
-            old.uninstall(true, () -> {});
-            slots.remove(id);
-            if (upgrade != null) {
-                store.previous().upgraded(old.unit(), former, upgrade, isEngineInCluster(old));
-            } else {
-                store.previous().forget(id);
-            }
-        }
-        PluginUnit unit = store.unit(id, entry);
-        if (unit != null) {
-            PluginSlot slot = add(unit);
-            if (isEngineInCluster(slot) && slot.status().state() == PluginState.INSTALLED) {
-                startOrMarkFailed(slot);
-            }
-        }
-    }
-
     boolean isEngineInCluster(PluginSlot slot) {
-        return member != null && slot.descriptor().kind() == PluginKind.STORAGE;
+        return member() != null && slot.descriptor().kind() == PluginKind.STORAGE;
     }
 
     private void refuseEngineChangeInCluster(PluginSlot slot) {
@@ -352,85 +277,24 @@ public final class PluginHost implements AutoCloseable {
 
     /** Installs and starts a bundle from {@link #receive}. */
     public PluginStatus install(BundleFile received) throws IOException {
-        changing.lock();
-        try {
-            return changed(installNow(received));
-        } finally {
-            changing.unlock();
-        }
-    }
-
-    private PluginStatus installNow(BundleFile received) throws IOException {
-        Origin origin = trusted(received);
-        PluginDescriptor descriptor = inspected(received).descriptor();
-        String id = descriptor.id();
-        if (slots.find(id) != null) {
-            store.discard(received);
-            throw new RefusedException(
-                    Reason.RESOURCE_EXISTS,
-                    "plugin '" + id + "' is installed already: use upgrade, or uninstall it first");
-        }
-        StoredBundle kept = keep(received, descriptor, origin);
-        BundleUnit unit = store.load(kept);
-        try {
-            store.adopt(kept);
-        } catch (RefusedException refused) {
-            unit.uninstall();
-            throw notCommitted("plugin '" + id + "' is not installed", refused);
-        }
-        store.deleteUnusedBundles();
-        var slot = new PluginSlot(this, unit, PluginState.INSTALLED);
-        slots.put(slot);
-        slot.start();
-        return slot.status();
+        return changes.install(received);
     }
 
     /** Replaces the installed version of a plugin with a bundle from {@link #receive}. */
     public PluginStatus upgrade(BundleFile received) throws IOException {
-        changing.lock();
-        try {
-            PluginStatus status = changed(upgradeNow(received));
-            if (member != null) {
-                member.confirmUpgrade(status.id());
-            }
-            return requireCleanStop(slot(status.id()), status, "upgraded");
-        } finally {
-            changing.unlock();
-        }
-    }
-
-    private PluginStatus upgradeNow(BundleFile received) throws IOException {
-        Origin origin = trusted(received);
-        PluginDescriptor next = inspected(received).descriptor();
-        PluginSlot slot = slots.find(next.id());
-        if (slot == null) {
-            store.discard(received);
-            throw PluginSlots.unknown(next.id(), "use install");
-        }
-        return upgrades.upgrade(slot, received, next, origin);
+        return changes.upgrade(received);
     }
 
     /** Returns a plugin to the version that it had before its last upgrade. */
     public PluginStatus rollback(String id) throws IOException {
-        changing.lock();
-        try {
-            return requireCleanStop(slot(id), revert(id), "rolled back");
-        } finally {
-            changing.unlock();
-        }
-    }
-
-    /** Like {@link #rollback}, but ignores a failed stop. The caller holds the lock for changes. */
-    PluginStatus revert(String id) throws IOException {
-        return changed(upgradeNow(upgrades.receivePrevious(slot(id).descriptor().id())));
+        return changes.rollback(id);
     }
 
     /**
      * Returns the result of a completed command, or throws if the version that it ended has failed
      * to stop.
      */
-    private static PluginStatus requireCleanStop(
-            PluginSlot slot, PluginStatus result, String done) {
+    static PluginStatus requireCleanStop(PluginSlot slot, PluginStatus result, String done) {
         String failure = slot.takeStopFailure();
         if (failure != null) {
             throw new RefusedException(
@@ -482,38 +346,12 @@ public final class PluginHost implements AutoCloseable {
      *     without it
      */
     public PluginStatus uninstall(String id, boolean forced) {
-        if (member != null) {
-            member.peers().requireSupport();
-        }
-        changing.lock();
-        try {
-            PluginSlot slot = slot(id);
-            if (isEngineInCluster(slot)) {
-                slot.refuseInUse(
-                        activators.needs(slot.descriptor(), true),
-                        "uninstalled",
-                        ", because no node of a cluster could continue without it");
-            }
-            slot.uninstall(forced, () -> forget(slot.descriptor()));
-            slots.remove(id);
-            store.deleteUnusedBundles();
-            return requireCleanStop(slot, changed(slot.status()), "uninstalled");
-        } finally {
-            changing.unlock();
-        }
+        return changes.uninstall(id, forced);
     }
 
     /** Calls {@link #uninstall(String, boolean)} unforced, so any dependent causes a refusal. */
     public PluginStatus uninstall(String id) {
         return uninstall(id, false);
-    }
-
-    private void forget(PluginDescriptor descriptor) {
-        try {
-            store.forget(descriptor);
-        } catch (RefusedException refused) {
-            throw notCommitted(descriptor.title() + " is stopped, but not uninstalled", refused);
-        }
     }
 
     /** Returns a message that names the plugin and why it is not running, or null if it is. */
@@ -544,15 +382,7 @@ public final class PluginHost implements AutoCloseable {
 
     /** Returns the problems of a received bundle. Loads none of its classes. */
     public BundleFindings review(BundleFile received) throws IOException {
-        var faults = new ArrayList<String>();
-        try {
-            store.origin(received);
-        } catch (RefusedException distrusted) {
-            faults.add(distrusted.refusal().message());
-        }
-        BundleFindings findings = verification.findings(received);
-        faults.addAll(findings.faults());
-        return new BundleFindings(faults, findings.warnings());
+        return checks.review(received);
     }
 
     /**
@@ -657,60 +487,28 @@ public final class PluginHost implements AutoCloseable {
         return leaks;
     }
 
-    PluginUpgrades upgrades() {
-        return upgrades;
+    PluginChanges changes() {
+        return changes;
+    }
+
+    BundleChecks checks() {
+        return checks;
     }
 
     Activators activators() {
         return activators;
     }
 
-    private Origin trusted(BundleFile received) throws IOException {
-        try {
-            return store.origin(received);
-        } catch (RefusedException refused) {
-            store.discard(received);
-            throw refused;
-        }
-    }
-
-    private BundleContents inspected(BundleFile received) throws IOException {
-        try {
-            BundleContents contents = received.contents();
-            requireNoFaults(received);
-            requireFeature(contents.descriptor());
-            return contents;
-        } catch (RefusedException refused) {
-            store.discard(received);
-            throw refused;
-        }
-    }
-
-    private static void requireFeature(PluginDescriptor plugin) {
-        Features features = Features.installed();
-        String absent = features.absentForPluginKind(plugin.kind().text());
-        if (absent != null) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    plugin.title() + " cannot run here, because " + features.absence(absent));
-        }
-    }
-
     private DesiredState wanted(PluginSlot slot) {
         return store.wanted(slot.descriptor().id());
     }
 
-    private void startOrMarkFailed(PluginSlot slot) {
+    void startOrMarkFailed(PluginSlot slot) {
         try {
             slot.start();
         } catch (RefusedException told) {
             LOG.debug("{} is marked FAILED", slot.descriptor().title(), told);
-            changing.lock();
-            try {
-                upgrades.fallBack(slot);
-            } finally {
-                changing.unlock();
-            }
+            changes.fallBack(slot);
         }
     }
 

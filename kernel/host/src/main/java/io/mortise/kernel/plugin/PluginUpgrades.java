@@ -50,7 +50,7 @@ final class PluginUpgrades {
             store.discard(received);
             throw refused;
         }
-        StoredBundle kept = host.keep(received, next, origin);
+        StoredBundle kept = host.changes().keep(received, next, origin);
         PluginUnit old = slot.unit();
         PluginEntry former = store.catalog().entry(next.id());
         boolean later = waitsForRestart(slot, next);

@@ -100,7 +100,7 @@ final class UpgradeWithdrawals {
                 "version %s of plugin '%s' has failed on another node (%s), "
                         .formatted(failure.version(), id, failure.cause());
         try {
-            host.revert(id);
+            host.changes().revert(id);
             outcome += "so the upgrade was withdrawn";
         } catch (IOException failed) {
             outcome += "and cannot be withdrawn: " + PlainFailure.text(failed);
@@ -117,7 +117,7 @@ final class UpgradeWithdrawals {
             return false;
         }
         PluginSlot slot = host.slot(failure.id());
-        Previous previous = host.upgrades().safePrevious(slot.descriptor());
+        Previous previous = host.changes().upgrades().safePrevious(slot.descriptor());
         if (previous == null || !previous.replacedBy().equals(failure.hash())) {
             return false;
         }

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Where the tasks of connectors run, as nodes with the role {@code connectors} come and go. */
+/** Tests the placement of tasks while nodes with the role {@code connectors} join and leave. */
 @Tag("system")
 @Tag("cluster")
 @Tag("no-rerun")

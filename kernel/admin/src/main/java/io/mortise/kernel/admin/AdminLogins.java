@@ -134,9 +134,9 @@ public final class AdminLogins {
      */
     CompletableFuture<Outcome> logIn(Request request, InetSocketAddress remote) {
         String host = remote.getAddress().getHostAddress();
-        var nobody = new Caller(Principal.ANONYMOUS, host);
+        var anonymous = new Caller(Principal.ANONYMOUS, host);
         AdminCall.Body body =
-                new AdminCall(request, new CallerRights(security, nobody), Map.of())
+                new AdminCall(request, new CallerRights(security, anonymous), Map.of())
                         .body("user", "password", "token");
         if (body.has("token") == body.has("password")) {
             throw AdminCall.invalid("give 'user' and 'password', or the 'token' of a link");
@@ -146,7 +146,7 @@ public final class AdminLogins {
                     sessions.redeem(body.text("token"))
                             ? admitted(Caller.OWNER.principal(), Admission.UNLIMITED, host)
                             : refused(
-                                    nobody,
+                                    anonymous,
                                     "the link was used already, is older than an hour, or was"
                                         + " created before the broker started. 'mortise console'"
                                         + " prints a new one"));
@@ -157,7 +157,7 @@ public final class AdminLogins {
                 new Credentials(body.optional("user"), password, "", "http", remote),
                 Runnable::run,
                 (@Nullable Admission admission, @Nullable Refusal refusal) ->
-                        outcome.complete(judged(admission, refusal, nobody)));
+                        outcome.complete(judged(admission, refusal, anonymous)));
         return outcome;
     }
 
@@ -165,13 +165,13 @@ public final class AdminLogins {
      * Opens the session inside the authentication callback, so that a later revocation finds it.
      */
     private Outcome judged(
-            @Nullable Admission admission, @Nullable Refusal refusal, Caller nobody) {
+            @Nullable Admission admission, @Nullable Refusal refusal, Caller anonymous) {
         if (admission != null && !admission.principal().anonymous()) {
-            return admitted(admission.principal(), admission.lifeMillis(), nobody.host());
+            return admitted(admission.principal(), admission.lifeMillis(), anonymous.host());
         }
         return refusal != null && refusal.remedy() == Remedy.RETRY_LATER
-                ? new Outcome(nobody, AdminJson.refused(refusal))
-                : refused(nobody, "the user's name or password is wrong");
+                ? new Outcome(anonymous, AdminJson.refused(refusal))
+                : refused(anonymous, "the user's name or password is wrong");
     }
 
     private Outcome admitted(Principal principal, long lifeMillis, String host) {
@@ -181,9 +181,9 @@ public final class AdminLogins {
         return new Outcome(new Caller(principal, host), AdminJson.ok(answer));
     }
 
-    private static Outcome refused(Caller nobody, String message) {
+    private static Outcome refused(Caller anonymous, String message) {
         return new Outcome(
-                nobody, AdminJson.refused(401, new Refusal(Reason.NOT_AUTHENTICATED, message)));
+                anonymous, AdminJson.refused(401, new Refusal(Reason.NOT_AUTHENTICATED, message)));
     }
 
     private Object me(AdminCall call) {

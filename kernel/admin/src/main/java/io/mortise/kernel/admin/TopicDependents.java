@@ -172,7 +172,9 @@ public final class TopicDependents {
         return String.join(" and ", parts);
     }
 
-    /** What waits in a partition is unknown until its log is open. */
+    /**
+     * Returns true if a partition may have a backlog that is unknown, because its log is closed.
+     */
     private static boolean mayWaitInUnavailablePartition(TopicReaders kind, Topic topic) {
         if (TopicFigures.unavailablePartitions(topic) == 0) {
             return false;

@@ -67,7 +67,7 @@ final class MemoryEngine implements StorageEngineProvider, EngineUnderTest {
     /** Moving a start fails once it is done. */
     volatile boolean startFailsLate;
 
-    /** What the engine reports as free above its reserve. */
+    /** The free space above the reserve that the engine reports. */
     volatile long freeBytes = Long.MAX_VALUE;
 
     /** Appends store one wrong bit in each batch. */

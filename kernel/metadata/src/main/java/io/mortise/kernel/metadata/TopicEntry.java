@@ -42,13 +42,23 @@ public record TopicEntry(
     }
 
     TopicEntry withConfigs(Map<String, String> changed) {
+        return with(changed, generations, moveGeneration, partitions, roots);
+    }
+
+    /** Returns the same topic with other values for the components that can change. */
+    private TopicEntry with(
+            Map<String, String> configs,
+            List<GenerationEntry> generations,
+            int moveGeneration,
+            List<PartitionEntry> partitions,
+            PersistentMap<Integer, RemoteRoot> roots) {
         return new TopicEntry(
                 id,
                 tenant,
                 name,
                 internal,
                 autoCreated,
-                changed,
+                configs,
                 generations,
                 moveGeneration,
                 partitions,
@@ -67,31 +77,11 @@ public record TopicEntry(
         }
         List<GenerationEntry> changed = new ArrayList<>(generations);
         changed.add(generation);
-        return new TopicEntry(
-                id,
-                tenant,
-                name,
-                internal,
-                autoCreated,
-                configs,
-                changed,
-                moveGeneration,
-                partitions,
-                roots);
+        return with(configs, changed, moveGeneration, partitions, roots);
     }
 
     TopicEntry withMove(int generation) {
-        return new TopicEntry(
-                id,
-                tenant,
-                name,
-                internal,
-                autoCreated,
-                configs,
-                generations,
-                generation,
-                partitions,
-                roots);
+        return with(configs, generations, generation, partitions, roots);
     }
 
     /** Returns the number of the generation that should receive appends. */
@@ -120,17 +110,7 @@ public record TopicEntry(
         } else {
             changed.set(partition.partition(), partition);
         }
-        return new TopicEntry(
-                id,
-                tenant,
-                name,
-                internal,
-                autoCreated,
-                configs,
-                generations,
-                moveGeneration,
-                changed,
-                roots);
+        return with(configs, generations, moveGeneration, changed, roots);
     }
 
     /** Returns the id of each partition's log. */
@@ -151,16 +131,6 @@ public record TopicEntry(
     }
 
     TopicEntry withRoot(int partition, RemoteRoot root) {
-        return new TopicEntry(
-                id,
-                tenant,
-                name,
-                internal,
-                autoCreated,
-                configs,
-                generations,
-                moveGeneration,
-                partitions,
-                roots.with(partition, root));
+        return with(configs, generations, moveGeneration, partitions, roots.with(partition, root));
     }
 }

@@ -108,12 +108,12 @@ public final class WriteGate {
 
     /** Refuses further writers. The future completes when all current writers have left. */
     CompletableFuture<Void> close() {
-        boolean nobody;
+        boolean idle;
         synchronized (this) {
             closed = true;
-            nobody = writers == 0;
+            idle = writers == 0;
         }
-        if (nobody) {
+        if (idle) {
             empty.complete(null);
         }
         return drained;

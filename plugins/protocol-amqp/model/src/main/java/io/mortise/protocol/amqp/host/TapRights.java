@@ -84,7 +84,10 @@ public final class TapRights {
                 .and(message -> !isParkedFromDeniedQueue(message, queue));
     }
 
-    /** Nobody sets up the route to a queue's own dead letter queue, so it grants nothing. */
+    /**
+     * Returns true if a denied queue has moved a message to its own dead letter queue. That route
+     * has no author whose rights could be checked.
+     */
     private boolean isParkedFromDeniedQueue(StoredMessage message, String queue) {
         if (denied(ResourceType.QUEUE).isEmpty()) {
             return false;

@@ -155,7 +155,7 @@ final class Handshake {
         tune();
     }
 
-    /** A client that is not admitted anonymously is told to use SASL (AMQP 1.0, 2.2). */
+    /** Replies with the SASL header if the anonymous login is refused (AMQP 1.0, 2.2). */
     private void onLoginWithoutSasl(@Nullable Refusal refusal) {
         if (refusal != null) {
             connection.refuseHeader(SASL_HEADER);

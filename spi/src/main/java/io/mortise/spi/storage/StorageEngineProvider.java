@@ -23,4 +23,14 @@ public interface StorageEngineProvider {
      *     file, the version found and the version supported
      */
     StorageEngine open(StorageContext context) throws IOException;
+
+    /**
+     * Returns true if an engine keeps its data only in memory and in the files of its context. The
+     * broker then tests an upgrade of the plugin on an empty folder, while the installed version is
+     * running. An engine that uses a database server or another shared place must return false,
+     * which is the default.
+     */
+    default boolean isSelfContained() {
+        return false;
+    }
 }

@@ -79,7 +79,10 @@ class ClusterUpgradeFailureTest {
         var tier =
                 new DefectiveBuild("storage-tiered", "9.0.0")
                         .throwing("TieredStorageProvider", "open", failingFromStart(2));
-        for (DefectiveBuild build : List.of(auth, admin, store, tier)) {
+        var engine =
+                new DefectiveBuild("storage-memory", "9.0.0")
+                        .throwing("MemoryStorageProvider", "open", failingFromStart(2));
+        for (DefectiveBuild build : List.of(auth, admin, store, tier, engine)) {
             System.clearProperty(STARTED);
             assertThat(upgrade(build))
                     .contains("nothing was changed, because node", DefectiveBuild.DEFECT);
@@ -123,6 +126,7 @@ class ClusterUpgradeFailureTest {
         assertThat(
                         upgrade(
                                 new DefectiveBuild(id, "9.0.0")
+                                        .untested("MemoryStorageProvider")
                                         .throwing("MemoryStorageProvider", "open")))
                 .contains("takes effect at restart");
         int first = cluster.passive();
@@ -138,6 +142,44 @@ class ClusterUpgradeFailureTest {
         cluster.restart(second);
         assertRunsShipped(cluster.node(second), id);
         assertThat(cluster.node(second).plugins().abandonedVersions()).isEmpty();
+    }
+
+    @Test
+    void aVersionThatABrokerNodeCannotStartServesOnNoNode() throws Exception {
+        // The passive members test the authenticator first.
+        var auth =
+                new DefectiveBuild("auth-builtin", "9.0.0")
+                        .throwing("BuiltinAuth", "open", failingFromStart(3));
+        var mqtt =
+                new DefectiveBuild("protocol-mqtt", "9.0.0")
+                        .throwing("MqttProtocol", "startStateless");
+        try (EmbeddedBroker node = cluster.startBrokerNode(10, "");
+                var device =
+                        ChildProcess.bash(
+                                "exec stdbuf -oL mosquitto_sub -d -h 127.0.0.1 -t room/a -p "
+                                        + node.port("mqtt"))) {
+            device.await("received SUBACK");
+
+            for (DefectiveBuild build : List.of(auth, mqtt)) {
+                assertThat(upgrade(build))
+                        .contains("nothing was changed, because node 10", DefectiveBuild.DEFECT);
+            }
+
+            for (String id : List.of("auth-builtin", "protocol-mqtt")) {
+                assertRunsShipped(node, id);
+                assertRunsShipped(cluster.active(), id);
+            }
+            assertThat(upgrade(new DefectiveBuild("protocol-mqtt", "9.0.1")))
+                    .contains("9.0.1 is active");
+            Await.until(
+                    "the upgrade of the broker node",
+                    () -> node.plugins().status("protocol-mqtt").version().equals("9.0.1"));
+            ChildProcess.run(
+                    "mosquitto_pub -h 127.0.0.1 -q 1 -t room/a -m afterwards -p "
+                            + node.port("mqtt"));
+            device.await("afterwards");
+            assertThat(node.plugins().lastHandover("protocol-mqtt").kept()).isOne();
+        }
     }
 
     @Test

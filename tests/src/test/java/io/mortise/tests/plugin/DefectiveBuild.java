@@ -19,6 +19,7 @@ import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodModel;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.nio.file.Files;
@@ -85,6 +86,19 @@ public final class DefectiveBuild {
     /** Removes a class, given its simple name. */
     public DefectiveBuild without(String type) {
         entries.remove(path(type));
+        return this;
+    }
+
+    /** Makes a storage provider decline the trial of its upgrades, as those of 0.8.0 do. */
+    public DefectiveBuild untested(String provider) {
+        var transform =
+                ClassTransform.dropping(
+                        it ->
+                                it instanceof MethodModel method
+                                        && method.methodName().equalsString("isSelfContained"));
+        entries.compute(
+                path(provider),
+                (_, file) -> ClassFile.of().transformClass(ClassFile.of().parse(file), transform));
         return this;
     }
 

@@ -100,12 +100,42 @@ class DefectiveBuildsTest {
         publish();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "storage-memory, MemoryStorageProvider, open",
+        "storage-memory, MemoryEngine, close",
+        "storage-rocksdb, RocksLog, append",
+        "storage-segment, SegmentEngine, openLog"
+    })
+    void anEngineThatFailsItsTrialIsNotInstalled(String id, String type, String method)
+            throws Exception {
+        start(id);
+        String engine = id.substring("storage-".length());
+        succeed(
+                "topic create scratch --config durability=%s --config storage.engine=%s"
+                        .formatted(engine.equals("memory") ? "MEMORY" : "DISK", engine));
+
+        assertFails(
+                upgrade(new DefectiveBuild(id, NEXT).throwing(type, method)), "stays installed");
+
+        succeed("publish scratch x");
+        assertThat(broker.plugins().status(id).note()).isNull();
+        assertThat(folder.resolve("data/engine-trial")).doesNotExist();
+        assertThat(succeed(upgrade(new DefectiveBuild(id, NEXT))))
+                .contains("takes effect at restart");
+        succeed("publish scratch x");
+    }
+
     @Test
-    void anEngineThatFailsItsFirstAppendFailsOnlyItsOwnTopics() throws Exception {
+    void anUntestedEngineThatFailsItsFirstAppendFailsOnlyItsOwnTopics() throws Exception {
         String id = "storage-rocksdb";
         start(id);
         succeed("topic create scratch --config storage.engine=rocksdb");
-        succeed(upgrade(new DefectiveBuild(id, NEXT).throwing("RocksLog", "append")));
+        succeed(
+                upgrade(
+                        new DefectiveBuild(id, NEXT)
+                                .untested("RocksStorageProvider")
+                                .throwing("RocksLog", "append")));
         restart();
 
         assertThat(run("publish scratch x", new StringWriter())).isNotZero();
@@ -120,16 +150,20 @@ class DefectiveBuildsTest {
     void anEngineThatFailsItsStopCanBeStartedAgain() throws Exception {
         String id = "storage-memory";
         start(id);
-        succeed(upgrade(new DefectiveBuild(id, NEXT).throwing("MemoryEngine", "close")));
+        succeed(
+                upgrade(
+                        new DefectiveBuild(id, NEXT)
+                                .untested("MemoryStorageProvider")
+                                .throwing("MemoryEngine", "close")));
         restart();
 
-        succeed("plugin stop " + id);
+        assertFails("plugin stop " + id, "stopped nevertheless");
         succeed("plugin start " + id);
         publish();
     }
 
     @Test
-    void aConnectorPluginThatFailsItsFirstRecordsFailsOnlyItsConnectors() throws Exception {
+    void aConnectorPluginThatFailsItsFirstRecordsFailsTheCommand() throws Exception {
         String id = "connector-file";
         start("auth-builtin");
         Path shipped =
@@ -140,13 +174,21 @@ class DefectiveBuildsTest {
         succeed("plugin install " + shipped);
         succeed("topic create orders");
         succeed("connector create out --plugin " + id + " --topics orders --set path=out");
-        succeed(upgrade(new DefectiveBuild(shipped, NEXT).throwing("FileSinkTask", "put")));
+        Await.until("a running connector", () -> succeed("connector list").contains("RUNNING"));
 
-        succeed("publish orders 1");
-        Await.until(
-                "the connector shows the cause",
-                () -> succeed("connector list").contains(DefectiveBuild.DEFECT));
-        publish();
+        try (var _ = new RepeatedUse(() -> succeed("publish orders 1"))) {
+            assertFails(
+                    upgrade(new DefectiveBuild(shipped, NEXT).throwing("FileSinkTask", "put")),
+                    "failed at its first use: connector 'out'",
+                    "upgraded nevertheless");
+        }
+
+        assertThat(succeed("connector list")).contains(DefectiveBuild.DEFECT);
+        succeed("publish orders 2");
+        succeed("plugin stop " + id);
+        succeed("plugin rollback " + id);
+        succeed("plugin start " + id);
+        Await.until("a running connector", () -> succeed("connector list").contains("RUNNING"));
     }
 
     @ParameterizedTest

@@ -89,7 +89,9 @@ class FailedEngineTest {
     }
 
     private static DefectiveBuild defective() throws IOException {
-        return new DefectiveBuild(ID, "9.0.0").throwing("MemoryStorageProvider", "open");
+        return new DefectiveBuild(ID, "9.0.0")
+                .untested("MemoryStorageProvider")
+                .throwing("MemoryStorageProvider", "open");
     }
 
     private void restart() throws Exception {

@@ -88,7 +88,10 @@ public enum Op {
     TRAFFIC(58, 14),
 
     // Tasks of connectors, in both directions.
-    TASK(59, 21);
+    TASK(59, 21),
+
+    // The trial of a plugin on a broker node.
+    STAGE_PLUGIN(60, 21);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

@@ -13,6 +13,7 @@ import io.mortise.kernel.cluster.ActiveNodeLink;
 import io.mortise.kernel.cluster.BrokerHello;
 import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.cluster.BrokerNodeBundles;
+import io.mortise.kernel.cluster.BrokerNodeTrials;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
@@ -255,6 +256,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         supervision.attach(stream);
         sessions.attach(stream, active.answer().term());
         QuotaReporter.start(stream, quotas);
+        BrokerNodeTrials.serve(stream, requireNonNull(plugins.member()), scheduler::execute);
         core.services().all().forEach(it -> it.connected(stream));
         RemoteClients.serve(stream, listeners, scheduler::execute);
         listeners.traffic().serve(stream, scheduler::execute);

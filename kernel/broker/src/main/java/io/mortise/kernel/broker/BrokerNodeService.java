@@ -13,6 +13,7 @@ import io.mortise.kernel.cluster.ActiveNodeLink;
 import io.mortise.kernel.cluster.BrokerHello;
 import io.mortise.kernel.cluster.BrokerHello.Outcome;
 import io.mortise.kernel.cluster.BrokerLeases.Lease;
+import io.mortise.kernel.cluster.BrokerNodeTrials;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.Heartbeats.ActiveHeartbeat;
 import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
@@ -71,6 +72,7 @@ final class BrokerNodeService implements AutoCloseable {
     private final DeliveryServices services;
     private final SessionLending lending;
     private final TenantQuotas quotas;
+    private final BrokerNodeTrials trials;
     private final long term;
     private final long electedNanos;
     private final int timeoutSeconds;
@@ -88,7 +90,9 @@ final class BrokerNodeService implements AutoCloseable {
             ClusterNode cluster,
             DeliveryServices services,
             SessionLending lending,
-            TenantQuotas quotas) {
+            TenantQuotas quotas,
+            BrokerNodeTrials trials) {
+        this.trials = trials;
         this.node = node;
         this.cluster = cluster;
         this.services = services;
@@ -292,6 +296,7 @@ final class BrokerNodeService implements AutoCloseable {
             sessions.attach(next, mirrors);
             RemoteSupervision.serve(next, requireNonNull(supervisor));
             QuotaLedger.serve(next, quotas);
+            trials.attach(lease.id(), next);
             next.refuse(
                     Op.STORE_STATE,
                     new Refusal(Reason.UNSUPPORTED, Features.installed().absence(Features.INGEST)));

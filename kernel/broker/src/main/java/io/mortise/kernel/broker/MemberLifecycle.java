@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.AdminForwarding;
+import io.mortise.kernel.cluster.BrokerNodeTrials;
 import io.mortise.kernel.cluster.ClusterBundlePeers;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.cluster.ClusterNode;
@@ -74,6 +75,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
 
     private final BrokerOptions options;
     private final ClusterNode cluster;
+    private final BrokerNodeTrials trials = new BrokerNodeTrials();
     private final NodeCore core;
     private final NodeComponents node;
     private final PlannedStop stop;
@@ -141,7 +143,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                     config.cluster().journal() == null
                             ? null
                             : core.services().find(JournalRole.class);
-            core.plugins().shareWith(new ClusterBundlePeers(cluster));
+            core.plugins().shareWith(new ClusterBundlePeers(cluster, trials));
             var storage =
                     new NodeStorage(runtime, core, directory, cluster.replicator().replicas());
             storage.askOtherNodesOf(cluster);
@@ -400,7 +402,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas) {
         var lending = new SessionLending(sessions, services, core.environment().metrics().kernel());
         return closings.add(
-                        new BrokerNodeService(core, cluster, services, lending, quotas),
+                        new BrokerNodeService(core, cluster, services, lending, quotas, trials),
                         BrokerNodeService::close)
                 ::start;
     }

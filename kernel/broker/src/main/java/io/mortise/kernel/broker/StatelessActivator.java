@@ -20,6 +20,7 @@ import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolProvider;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolProvider;
@@ -91,10 +92,21 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
                 stateless.startStateless(new Context(scope, listeners)), listeners, () -> {});
     }
 
-    private final class Context extends HostedContext implements StatelessProtocolContext {
-        private final PluginListeners listeners;
+    @Override
+    public ActivePlugin startOnTrial(PluginScope scope, ProtocolProvider provider)
+            throws Exception {
+        if (!(provider instanceof StatelessProtocolProvider stateless)) {
+            return _ -> {};
+        }
+        Protocol started = stateless.startStateless(new Context(scope, null));
+        return _ -> started.close();
+    }
 
-        Context(PluginScope scope, PluginListeners listeners) {
+    private final class Context extends HostedContext implements StatelessProtocolContext {
+        /** Null in a trial, which gets no connections. */
+        private final @Nullable PluginListeners listeners;
+
+        Context(PluginScope scope, @Nullable PluginListeners listeners) {
             super(scope, environment);
             this.listeners = listeners;
         }
@@ -141,6 +153,9 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
 
         @Override
         public Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
+            if (listeners == null) {
+                return () -> {};
+            }
             served.add(spec.name());
             // Without a lease, the users and rules may be out of date.
             return listeners.listen(

@@ -15,6 +15,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.storage.StorageContext;
+import io.mortise.spi.storage.StorageEngine;
 import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.io.IOException;
@@ -36,6 +37,8 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     private static final Comparator<String> OWN_LAST =
             Comparator.<String, Boolean>comparing(name -> name.startsWith("__"))
                     .thenComparing(Comparator.naturalOrder());
+
+    private static final String TRIAL_FOLDER = "engine-trial";
 
     private final PluginEnvironment environment;
     private final LogHost logs;
@@ -87,6 +90,25 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
             enginesByPlugin.remove(id);
             engine.close();
         };
+    }
+
+    /** Tests a self-contained engine in a temporary folder, and closes it. */
+    @Override
+    public ActivePlugin startOnTrial(PluginScope scope, StorageEngineProvider provider)
+            throws IOException {
+        if (provider.isSelfContained()) {
+            DiskFileLayer data = disks.layer(logs.directories().getFirst());
+            data.deleteTree(TRIAL_FOLDER);
+            DiskFileLayer files = data.below(TRIAL_FOLDER).ownedBy(PluginResources.of(provider));
+            var context =
+                    new HostedStorageContext(scope, environment, TRIAL_FOLDER, files, files.root());
+            try (StorageEngine engine = provider.open(context)) {
+                EngineTrial.run(engine, environment.clock().wallMillis());
+            } finally {
+                data.deleteTree(TRIAL_FOLDER);
+            }
+        }
+        return _ -> {};
     }
 
     private StorageContext context(

@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The requests of {@link FrameKind#BUNDLE}. A response is one byte that is 0 for success, and then
@@ -54,7 +55,24 @@ final class BundleProtocol {
     /** Asks a node to stage shared jars, from feature level 20 on. */
     record JarsRequest(List<String> jars) {}
 
+    /** Sends an encoded request to one node, and returns its response. */
+    interface Transport {
+        CompletionStage<byte[]> send(byte[] request);
+    }
+
     private BundleProtocol() {}
+
+    static Transport to(PeerClient member) {
+        return request -> member.request(FrameKind.BUNDLE, request);
+    }
+
+    /** Returns the refusal of a command because one node refuses a bundle or jar. */
+    static RefusedException refusedBy(int nodeId, String title, RefusedException refused) {
+        return new RefusedException(
+                Reason.INVALID_REQUEST,
+                "nothing was changed, because node %d refuses %s: %s"
+                        .formatted(nodeId, title, refused.refusal().message()));
+    }
 
     /** Answers another node. Blocks. */
     static byte[] respond(MemberBundles bundles, byte[] encoded) {
@@ -92,24 +110,24 @@ final class BundleProtocol {
     }
 
     /** Has a node fetch and check a bundle. Blocks. */
-    static void stage(PeerClient node, PluginEntry entry) throws IOException {
+    static void stage(Transport node, PluginEntry entry) throws IOException {
         call(node, new BundleRequest(entry.hash(), 0, entry));
     }
 
     /** Has a node fetch shared jars. Blocks. */
     static void stageJars(PeerClient node, List<String> jars) throws IOException {
-        call(node, new JarsRequest(jars));
+        call(to(node), new JarsRequest(jars));
     }
 
     /** Tells a node of a failed upgrade. Blocks. */
     static void report(PeerClient node, FailedUpgrade failure) throws IOException {
-        call(node, new FailureReport(failure.hash(), failure));
+        call(to(node), new FailureReport(failure.hash(), failure));
     }
 
     /** Passes a node's bundle to a receiver. Blocks. */
     static @Nullable BundleFile fetch(PeerClient node, String hash, BundlePeers.Receiver receiver)
             throws IOException {
-        byte[] signature = call(node, new BundleRequest(hash, SIGNATURE, null));
+        byte[] signature = call(to(node), new BundleRequest(hash, SIGNATURE, null));
         return receiver.receive(
                 new RemoteJar(node, hash), signature.length == 0 ? null : signature);
     }
@@ -118,13 +136,10 @@ final class BundleProtocol {
      * Throws a {@link RefusedException} if the node refuses, and an IOException if it does not
      * answer.
      */
-    private static byte[] call(PeerClient node, Record request) throws IOException {
+    private static byte[] call(Transport node, Record request) throws IOException {
         byte[] response;
         try {
-            response =
-                    node.request(FrameKind.BUNDLE, JSON.writeValueAsBytes(request))
-                            .toCompletableFuture()
-                            .join();
+            response = node.send(JSON.writeValueAsBytes(request)).toCompletableFuture().join();
         } catch (CompletionException failed) {
             throw new IOException(PeerException.of(failed).getMessage(), failed);
         }
@@ -160,7 +175,7 @@ final class BundleProtocol {
             if (chunk.available() == 0) {
                 chunk =
                         new ByteArrayInputStream(
-                                call(node, new BundleRequest(hash, position, null)));
+                                call(to(node), new BundleRequest(hash, position, null)));
                 position += chunk.available();
             }
             return chunk;

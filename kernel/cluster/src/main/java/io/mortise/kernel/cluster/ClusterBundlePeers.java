@@ -50,8 +50,10 @@ public final class ClusterBundlePeers implements BundlePeers {
 
     private final ClusterNode node;
     private final Metadata metadata;
+    private final BrokerNodeTrials brokerNodes;
 
-    public ClusterBundlePeers(ClusterNode node) {
+    public ClusterBundlePeers(ClusterNode node, BrokerNodeTrials brokerNodes) {
+        this.brokerNodes = brokerNodes;
         this.node = node;
         this.metadata = node.replicator().metadata();
     }
@@ -95,7 +97,10 @@ public final class ClusterBundlePeers implements BundlePeers {
     @Override
     public void stage(PluginEntry entry) {
         requireSupport();
-        stageOnMajority("plugin '" + entry.id() + "'", it -> BundleProtocol.stage(it, entry));
+        stageOnMajority(
+                "plugin '" + entry.id() + "'",
+                it -> BundleProtocol.stage(BundleProtocol.to(it), entry));
+        brokerNodes.stage(entry, STAGE_TIMEOUT);
     }
 
     @Override
@@ -135,10 +140,7 @@ public final class ClusterBundlePeers implements BundlePeers {
             request.send(client);
             return true;
         } catch (RefusedException refused) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST,
-                    "nothing was changed, because node %d refuses %s: %s"
-                            .formatted(member.nodeId(), title, refused.refusal().message()));
+            throw BundleProtocol.refusedBy(member.nodeId(), title, refused);
         } catch (IOException _) {
             return false;
         } finally {

@@ -220,6 +220,9 @@ public final class MemberBundles {
      *     start here
      */
     public synchronized void stage(PluginEntry entry) throws IOException {
+        if (!peers.runs(entry.kind())) {
+            return;
+        }
         store.spare(entry);
         hasUnusedFiles = true;
         BundleFile fetched = fetchIfAbsent(entry);

@@ -93,7 +93,7 @@ final class PluginChanges {
             if (member != null) {
                 member.confirmUpgrade(status.id());
             }
-            return PluginHost.requireCleanStop(host.slot(status.id()), status, "upgraded");
+            return PluginHost.requireNoLateFailure(host.slot(status.id()), status, "upgraded");
         } finally {
             changing.unlock();
         }
@@ -113,7 +113,7 @@ final class PluginChanges {
     PluginStatus rollback(String id) throws IOException {
         changing.lock();
         try {
-            return PluginHost.requireCleanStop(host.slot(id), revert(id), "rolled back");
+            return PluginHost.requireNoLateFailure(host.slot(id), revert(id), "rolled back");
         } finally {
             changing.unlock();
         }
@@ -140,7 +140,7 @@ final class PluginChanges {
             slot.uninstall(forced, () -> forget(slot.descriptor()));
             slots.remove(id);
             store.deleteUnusedBundles();
-            return PluginHost.requireCleanStop(slot, changed(slot.status()), "uninstalled");
+            return PluginHost.requireNoLateFailure(slot, changed(slot.status()), "uninstalled");
         } finally {
             changing.unlock();
         }

@@ -290,12 +290,9 @@ public final class PluginHost implements AutoCloseable {
         return changes.rollback(id);
     }
 
-    /**
-     * Returns the result of a completed command, or throws if the version that it ended has failed
-     * to stop.
-     */
-    static PluginStatus requireCleanStop(PluginSlot slot, PluginStatus result, String done) {
-        String failure = slot.takeStopFailure();
+    /** Returns the result of a completed command, or throws a failure that has not undone it. */
+    static PluginStatus requireNoLateFailure(PluginSlot slot, PluginStatus result, String done) {
+        String failure = slot.takeLateFailure();
         if (failure != null) {
             throw new RefusedException(
                     Reason.INTERNAL_ERROR, failure + "; the plugin is " + done + " nevertheless");
@@ -328,7 +325,7 @@ public final class PluginHost implements AutoCloseable {
         refuseEngineChangeInCluster(slot);
         slot.stop();
         want(slot, DesiredState.STOPPED, " is stopped until the broker starts again");
-        return requireCleanStop(slot, slot.status(), "stopped");
+        return requireNoLateFailure(slot, slot.status(), "stopped");
     }
 
     private void want(PluginSlot slot, DesiredState wanted, String unless) {

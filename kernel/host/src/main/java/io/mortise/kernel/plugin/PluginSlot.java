@@ -38,8 +38,8 @@ final class PluginSlot {
     /** The version that did not start, and in whose place the previous one was started. */
     private volatile @Nullable String abandonedVersion;
 
-    /** Why the last stop has failed, until a command has reported that. */
-    private final AtomicReference<@Nullable String> stopFailure = new AtomicReference<>();
+    /** A failure that does not undo its command, until that command has reported it. */
+    private final AtomicReference<@Nullable String> lateFailure = new AtomicReference<>();
 
     private LoaderLeaks.@Nullable Suspect leaked;
 
@@ -196,10 +196,12 @@ final class PluginSlot {
                 });
     }
 
-    /** Returns true if a version would replace the running one without a restart. */
+    /** Returns true if a version can be started while this one is installed and running. */
     boolean allowsTrial(PluginDescriptor next) {
         return isRunning()
-                && Stream.of(next, unit.descriptor()).allMatch(it -> it.upgrade() == Upgrade.LIVE);
+                && (next.kind() == PluginKind.STORAGE
+                        || Stream.of(next, unit.descriptor())
+                                .allMatch(it -> it.upgrade() == Upgrade.LIVE));
     }
 
     /**
@@ -212,11 +214,20 @@ final class PluginSlot {
                 () -> {
                     requireComplete(next);
                     try {
-                        if (run != null && excludes(next)) {
+                        // An engine's trial has its own folder, and must not close the logs.
+                        boolean isEngine = next.descriptor().kind() == PluginKind.STORAGE;
+                        if (run != null && excludes(next) && !isEngine) {
                             trialAlone(next);
                         } else {
                             discard(host.runOnTrial(next));
                         }
+                    } catch (RefusedException failed) {
+                        throw new RefusedException(
+                                failed.refusal().reason(),
+                                failed.refusal().message()
+                                        + "; "
+                                        + unit.descriptor().version()
+                                        + " stays installed");
                     } finally {
                         next.uninstall();
                     }
@@ -240,9 +251,9 @@ final class PluginSlot {
         return next.descriptor().exclusive() || unit.descriptor().exclusive();
     }
 
-    /** Returns why the last stop has failed, or null. Returns each failure once. */
-    @Nullable String takeStopFailure() {
-        return stopFailure.getAndSet(null);
+    /** Returns the failure of the last stop or of a connector's first use once, or null. */
+    @Nullable String takeLateFailure() {
+        return lateFailure.getAndSet(null);
     }
 
     /** Starts the previous version in the place of one that is FAILED. If it fails too, throws. */
@@ -263,7 +274,7 @@ final class PluginSlot {
     /** Records that the plugin's next start will have another version, or null for this one. */
     void awaitRestart(@Nullable String version) {
         abandonedVersion = null;
-        stopFailure.set(null);
+        lateFailure.set(null);
         note(version == null ? null : "version " + version + " takes effect at restart");
     }
 
@@ -349,6 +360,12 @@ final class PluginSlot {
             return;
         }
         String message = next.descriptor().title() + " failed at its first use: " + defect;
+        if (next.descriptor().kind() == PluginKind.CONNECTOR) {
+            // The old version may not understand the positions that the new one has stored.
+            old.uninstall();
+            lateFailure.set(message);
+            return;
+        }
         LOG.error("{}; returning to version {}", message, old.descriptor().version());
         try {
             replaceWith(old);
@@ -460,7 +477,7 @@ final class PluginSlot {
         Ended ended = stopping.stop(host.drainNanos());
         List<String> faults = new ArrayList<>(ended.faults());
         stopping = null;
-        stopFailure.set(
+        lateFailure.set(
                 ended.failure() == null
                         ? null
                         : ending.descriptor().title() + ": " + ended.failure());
@@ -516,7 +533,7 @@ final class PluginSlot {
     private void locked(Runnable operation) {
         lock.lock();
         try {
-            stopFailure.set(null);
+            lateFailure.set(null);
             operation.run();
         } finally {
             lock.unlock();

@@ -56,6 +56,9 @@ final class PluginUpgrades {
         boolean later = waitsForRestart(slot, next);
         boolean withdrawn = later && isLoaded(next.id(), kept.hash());
         try {
+            if (next.kind() == PluginKind.STORAGE) {
+                trial(kept.bundle());
+            }
             if (later) {
                 requireLoadable(slot, kept);
             } else {
@@ -205,8 +208,8 @@ final class PluginUpgrades {
     }
 
     /**
-     * Starts the version that the active node is about to run, without giving it any work. Does
-     * nothing unless it would replace another version that runs on this node.
+     * Starts a version that is about to be installed, without giving it any real work. Does nothing
+     * unless it would replace another version that runs on this node.
      *
      * @throws RefusedException if it does not start
      */
@@ -214,7 +217,6 @@ final class PluginUpgrades {
         PluginDescriptor next = bundle.contents().descriptor();
         PluginSlot slot = host.slots().find(next.id());
         if (slot != null
-                && !host.isEngineInCluster(slot)
                 && slot.allowsTrial(next)
                 && slot.unit() instanceof BundleUnit running
                 && !running.jar().hash().equals(bundle.file().hash())) {

@@ -215,7 +215,8 @@ public final class LogHost implements AutoCloseable {
     /**
      * Opens an engine, in every directory if it stores data on disk, and then opens the partitions
      * that wait for it. Closing the registration closes the engine's partitions and then the
-     * engine. Those partitions refuse requests until an engine with the same name is registered.
+     * engine, and then throws an IllegalStateException if the engine has failed to close. Those
+     * partitions refuse requests until an engine with the same name is registered.
      *
      * @throws IOException if the engine cannot be opened in the data directory; a failure in
      *     another directory takes only that directory out of service
@@ -230,8 +231,11 @@ public final class LogHost implements AutoCloseable {
         onEngineOpened(primary);
         var once = new AtomicBoolean();
         return () -> {
-            if (once.compareAndSet(false, true)) {
-                unregister(primary.name());
+            List<Exception> failures =
+                    once.compareAndSet(false, true) ? unregister(primary.name()) : List.of();
+            if (!failures.isEmpty()) {
+                throw new IllegalStateException(
+                        "the engine's close threw " + failures.getFirst(), failures.getFirst());
             }
         };
     }
@@ -268,14 +272,15 @@ public final class LogHost implements AutoCloseable {
                 .forEach(log -> context.scheduler().execute(log.control()::open));
     }
 
-    private void unregister(String engine) {
+    /** Closes an engine, and returns the exceptions that its instances have thrown. */
+    private List<Exception> unregister(String engine) {
         List<HostedEngine> leaving = engines.withdraw(engine);
         Refusal why = HostedEngines.absent(engine);
         if (replicas != null && !closed.get() && !logsOf(engine).isEmpty()) {
             replicas.replication().failed(why.message());
         }
         await(logsOf(engine).stream().map(log -> log.control().close(why)).toList());
-        leaving.forEach(HostedEngines::closeInstance);
+        return leaving.stream().map(HostedEngines::closeInstance).filter(Objects::nonNull).toList();
     }
 
     /** Returns the directories that store logs, with the data directory first. */

@@ -91,7 +91,10 @@ public enum FeatureLevel {
     /** The metadata has the installed drivers and connectors, whose jars the nodes exchange. */
     SHARED_JARS(20, 6),
 
-    /** Nodes with the role {@code connectors} run the tasks of connectors. */
+    /**
+     * Nodes with the role {@code connectors} run the tasks of connectors, and broker nodes test
+     * plugins.
+     */
     CONNECTOR_NODES(21, 6),
 
     /** A topic may have the config {@code link.owner}, and then only that link appends to it. */

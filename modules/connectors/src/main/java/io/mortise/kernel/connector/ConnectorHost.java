@@ -8,6 +8,7 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.ConnectorProvider;
@@ -150,6 +151,36 @@ public final class ConnectorHost implements AutoCloseable {
         }
         names.sort(null);
         return names;
+    }
+
+    /**
+     * Returns the use of a plugin's next run. It has a defect if one of the connectors that are
+     * running now fails. Call it before that run is registered.
+     */
+    public PluginUse watch(String pluginId) {
+        List<String> healthy = namesOf(pluginId).stream().filter(this::isRunning).toList();
+        return new PluginUse() {
+            @Override
+            public boolean hasServed() {
+                return namesOf(pluginId).stream().anyMatch(ConnectorHost.this::isRunning);
+            }
+
+            @Override
+            public @Nullable String defect() {
+                for (String name : healthy) {
+                    ConnectorStatus status = running.status(name);
+                    if (status != null && status.state() == ConnectorStatus.State.FAILED) {
+                        return "connector '" + name + "' has failed: " + status.lastError();
+                    }
+                }
+                return null;
+            }
+        };
+    }
+
+    private boolean isRunning(String name) {
+        ConnectorStatus status = running.status(name);
+        return status != null && status.state() == ConnectorStatus.State.RUNNING;
     }
 
     /** Returns all definitions, sorted by name. */

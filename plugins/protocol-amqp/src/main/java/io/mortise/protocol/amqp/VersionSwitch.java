@@ -35,7 +35,12 @@ final class VersionSwitch extends ChannelInboundHandlerAdapter {
             in.release();
             return;
         }
-        context.pipeline().replace(this, null, handlerForHeader.apply(header));
+        try {
+            context.pipeline().replace(this, null, handlerForHeader.apply(header));
+        } catch (RuntimeException | Error e) {
+            in.release();
+            throw e;
+        }
         context.fireChannelRead(header).fireChannelRead(in);
     }
 

@@ -16,6 +16,11 @@ public final class MemoryStorageProvider implements StorageEngineProvider {
     }
 
     @Override
+    public boolean isSelfContained() {
+        return true;
+    }
+
+    @Override
     public StorageEngine open(StorageContext context) {
         String whenFull = context.config().optional("whenFull");
         return new MemoryEngine(

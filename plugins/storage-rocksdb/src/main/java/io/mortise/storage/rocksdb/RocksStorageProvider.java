@@ -20,6 +20,11 @@ public final class RocksStorageProvider implements StorageEngineProvider {
      * library.
      */
     @Override
+    public boolean isSelfContained() {
+        return true;
+    }
+
+    @Override
     public StorageEngine open(StorageContext context) throws IOException {
         var engine =
                 new RocksEngine(

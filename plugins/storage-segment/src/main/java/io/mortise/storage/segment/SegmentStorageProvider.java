@@ -16,6 +16,11 @@ public final class SegmentStorageProvider implements StorageEngineProvider {
     }
 
     @Override
+    public boolean isSelfContained() {
+        return true;
+    }
+
+    @Override
     public StorageEngine open(StorageContext context) throws IOException {
         return SegmentEngine.open(context);
     }

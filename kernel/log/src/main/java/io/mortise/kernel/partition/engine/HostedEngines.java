@@ -159,21 +159,27 @@ public final class HostedEngines {
         }
     }
 
-    /** Stops the writer and closes the engine of an instance that has no open logs. */
-    public static void closeInstance(HostedEngine hosted) {
+    /**
+     * Stops the writer and closes the engine of an instance that has no open logs.
+     *
+     * @return the exception that the engine has thrown, which is also logged, or null
+     */
+    public static @Nullable Exception closeInstance(HostedEngine hosted) {
         hosted.writer().stop();
-        close(hosted.name(), hosted.engine());
+        return close(hosted.name(), hosted.engine());
     }
 
-    private static void close(String name, StorageEngine engine) {
+    private static @Nullable Exception close(String name, StorageEngine engine) {
         try {
             engine.close();
+            return null;
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "Storage engine {} failed to close cleanly; it may have to recover its data"
                             + " when it is next opened",
                     name,
                     e);
+            return e;
         }
     }
 

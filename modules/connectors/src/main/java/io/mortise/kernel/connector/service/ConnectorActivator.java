@@ -7,6 +7,7 @@ import io.mortise.kernel.node.HostedContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
+import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.SinkConnectorProvider;
@@ -73,10 +74,21 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
 
     @Override
     public ActivePlugin start(PluginScope scope, P provider) throws Exception {
+        PluginUse use = connectors.watch(scope.descriptor().id());
         Registration registered =
                 offering.register(
                         scope.descriptor().id(), provider, new HostedContext(scope, environment));
-        return drainNanos -> registered.close();
+        return new ActivePlugin() {
+            @Override
+            public PluginUse usage() {
+                return use;
+            }
+
+            @Override
+            public void stop(long drainNanos) {
+                registered.close();
+            }
+        };
     }
 
     /** Connectors wait for their plugin to return and then resume from their positions. */

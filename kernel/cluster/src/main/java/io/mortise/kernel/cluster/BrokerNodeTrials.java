@@ -1,0 +1,105 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Request;
+import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.metadata.PluginEntry;
+import io.mortise.kernel.plugin.MemberBundles;
+import io.mortise.spi.RefusedException;
+import io.netty.buffer.ByteBuf;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has the connected broker nodes test a bundle before it is installed, as the members do. They have
+ * no port for other nodes, so the request travels on their streams. Thread-safe.
+ */
+public final class BrokerNodeTrials {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerNodeTrials.class);
+
+    /** A request or a response of the {@link BundleProtocol}. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Frame(byte[] bytes) implements Request {
+        static Frame read(ByteBuf in) {
+            return new Frame(Wire.getBytes(in));
+        }
+
+        @Override
+        public Op op() {
+            return Op.STAGE_PLUGIN;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            Wire.putBytes(out, bytes);
+        }
+    }
+
+    private final Map<Integer, NodeStream> streams = new ConcurrentSkipListMap<>();
+
+    /** Makes a broker node answer the requests on its stream. Call it on the stream's loop. */
+    public static void serve(NodeStream stream, MemberBundles bundles, Executor executor) {
+        stream.on(
+                Op.STAGE_PLUGIN,
+                Frame::read,
+                (request, reply) ->
+                        reply.sendWhenDone(
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                new Frame(
+                                                        BundleProtocol.respond(
+                                                                bundles, request.bytes)),
+                                        executor)));
+    }
+
+    /** Adds a node until its stream closes. Call it on the stream's loop. */
+    public void attach(int nodeId, NodeStream stream) {
+        streams.put(nodeId, stream);
+        stream.onClose(() -> streams.remove(nodeId, stream));
+    }
+
+    /**
+     * Asks one node after the other. A node that does not answer is skipped. Blocks.
+     *
+     * @throws RefusedException if one refuses the bundle
+     */
+    void stage(PluginEntry entry, Duration timeout) {
+        streams.forEach(
+                (nodeId, stream) -> {
+                    try {
+                        if (stream.supports(Op.STAGE_PLUGIN)) {
+                            BundleProtocol.stage(request -> call(stream, request, timeout), entry);
+                        }
+                    } catch (RefusedException refused) {
+                        throw BundleProtocol.refusedBy(
+                                nodeId, "plugin '" + entry.id() + "'", refused);
+                    } catch (IOException silent) {
+                        LOG.warn(
+                                "Broker node {} has not tested plugin {}: {}",
+                                nodeId,
+                                entry.id(),
+                                silent.getMessage());
+                    }
+                });
+    }
+
+    private static CompletableFuture<byte[]> call(
+            NodeStream stream, byte[] request, Duration timeout) {
+        return stream.call(new Frame(request))
+                .thenApply(Wire::getBytes)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -75,7 +75,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
 
     private final BrokerOptions options;
     private final ClusterNode cluster;
-    private final BrokerNodeTrials trials = new BrokerNodeTrials();
+    private final BrokerNodeTrials trials;
     private final NodeCore core;
     private final NodeComponents node;
     private final PlannedStop stop;
@@ -143,6 +143,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                     config.cluster().journal() == null
                             ? null
                             : core.services().find(JournalRole.class);
+            this.trials = new BrokerNodeTrials(runtime.scheduler());
             core.plugins().shareWith(new ClusterBundlePeers(cluster, trials));
             var storage =
                     new NodeStorage(runtime, core, directory, cluster.replicator().replicas());

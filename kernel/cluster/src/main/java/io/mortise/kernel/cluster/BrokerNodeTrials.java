@@ -10,6 +10,8 @@ import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 
 import org.slf4j.Logger;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Has the connected broker nodes test a bundle before it is installed, as the members do. They have
@@ -49,6 +50,11 @@ public final class BrokerNodeTrials {
     }
 
     private final Map<Integer, NodeStream> streams = new ConcurrentSkipListMap<>();
+    private final Scheduler scheduler;
+
+    public BrokerNodeTrials(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
 
     /** Makes a broker node answer the requests on its stream. Call it on the stream's loop. */
     public static void serve(NodeStream stream, MemberBundles bundles, Executor executor) {
@@ -96,10 +102,13 @@ public final class BrokerNodeTrials {
                 });
     }
 
-    private static CompletableFuture<byte[]> call(
-            NodeStream stream, byte[] request, Duration timeout) {
-        return stream.call(new Frame(request))
-                .thenApply(Wire::getBytes)
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    private CompletableFuture<byte[]> call(NodeStream stream, byte[] request, Duration timeout) {
+        CompletableFuture<byte[]> response =
+                stream.call(new Frame(request)).thenApply(Wire::getBytes);
+        Registration timer =
+                scheduler.schedule(
+                        () -> response.completeExceptionally(new IOException("it does not answer")),
+                        timeout.toNanos());
+        return response.whenComplete((_, _) -> timer.close());
     }
 }

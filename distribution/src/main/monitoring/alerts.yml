@@ -214,6 +214,7 @@ groups:
           or increase(mortise_queue_overtaken_messages_total[15m]) > 0
           or increase(mortise_partition_overtaken_holds_total[15m]) > 0
           or increase(mortise_connector_overtaken_offsets_total[15m]) > 0
+          or (mortise_connector_overtaken_offsets_total > 0 unless mortise_connector_overtaken_offsets_total offset 15m)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} deleted messages before a session, queue or connector had read them"

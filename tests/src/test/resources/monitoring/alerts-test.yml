@@ -179,3 +179,15 @@ tests:
         eval_time: 8m
         exp_samples:
           - {labels: '{alertname="MortiseJournalGroupFull", severity="critical"}', value: 1}
+  # A task that starts after the deletion has counted it before its first scrape.
+  - interval: 1m
+    input_series:
+      - {series: 'mortise_connector_overtaken_offsets_total{job="mortise", instance="node1"}', values: _x4 85+0x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="MortiseMessagesDeletedUnread"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []

@@ -16,7 +16,9 @@ import { installIfOffered } from "./Plugins";
 const PLUGIN = "connector-sql";
 
 export const isQuery = (connector: ConnectorRow) => connector.plugin === PLUGIN;
-export const lagOf = (status: TaskStatus) => count(status.lag.reduce((sum, it) => sum + it.lag, 0));
+/** A connector without running tasks has an unknown lag. */
+export const lagOf = (status: TaskStatus) =>
+  status.lag.length === 0 && status.state !== "RUNNING" ? "–" : count(status.lag.reduce((sum, it) => sum + it.lag, 0));
 
 /** The inputs of a processor, which the API counts as written or rejected. */
 export const readBy = (status: TaskStatus) => count(status.written + status.rejected);

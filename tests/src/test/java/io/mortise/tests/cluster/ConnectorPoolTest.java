@@ -6,11 +6,15 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -30,7 +35,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -197,6 +204,97 @@ class ConnectorPoolTest {
     }
 
     @Test
+    void aNodeWithOtherPluginSettingsGetsNoTask() throws Exception {
+        int index = cluster.addBrokerNode();
+        pool.dedicate(index);
+        cluster.reconfigure(
+                index, "\\z", "plugins: {connector-http: {deniedAddresses: 10.0.0.0/8}}\n");
+        cluster.start();
+        cluster.await("the pool", () -> pool.run("connector", "pool").contains("1000"));
+
+        pool.create("hook", "connector-http", "orders", "url=http://127.0.0.1:" + FreePorts.next());
+
+        pool.awaitStatus(
+                "hook", "differs from the active node's in plugins.connector-http.deniedAddresses");
+    }
+
+    @Test
+    void aTaskAbandonsItsBatchWhenItsNodeLosesTheActiveNode() throws Exception {
+        List<Integer> received = new CopyOnWriteArrayList<>();
+        HttpServer receiver = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        receiver.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        received.add(
+                                Integer.valueOf(
+                                        new String(
+                                                exchange.getRequestBody().readAllBytes(), UTF_8)));
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        receiver.start();
+        try (AutoCloseable _ = () -> receiver.stop(0)) {
+            int first = addNode();
+            cluster.await("the pool", () -> pool.run("connector", "pool").contains("1000"));
+            try (var producer = producer()) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                for (int i = 0; i < 400; i++) {
+                    var _ =
+                            producer.send(
+                                    new ProducerRecord<>("orders", 0, null, Integer.toString(i)));
+                }
+                producer.commitTransaction();
+            }
+            addNode();
+            cluster.await("the pool", () -> pool.run("connector", "pool").contains("1001"));
+            pool.create(
+                    "hook",
+                    "connector-http",
+                    "orders",
+                    "url=http://127.0.0.1:" + receiver.getAddress().getPort());
+            cluster.await("the first requests", () -> received.size() > 10);
+            assertThat(pool.nodes("hook")).containsExactly(pool.idOf(first));
+
+            cluster.suspend(first);
+            cluster.await("the successor's requests", () -> received.contains(399));
+            int before = received.size();
+            cluster.resume(first);
+            cluster.await(
+                    "the end of the old task",
+                    () -> cluster.node(first).log().contains("Connector hook was interrupted"));
+
+            assertThat(received.size() - before).as("requests of the old task").isLessThan(20);
+        }
+    }
+
+    @Test
+    void aQueryThatFailsOnANewNodeMovesBack() throws Exception {
+        int first = addNode();
+        String text = "{\"text\": \"" + "x".repeat(1_000) + "\"}";
+        produceKeys(30_000, text);
+        pool.create(
+                "a",
+                "connector-sql",
+                "orders",
+                "output.topic=changes",
+                "sql=SELECT key FROM input WHERE changed(payload.text)");
+        pool.create("b", "connector-copy", "changes", "output.topic=copies");
+        pool.awaitStatus("a", "\"emitted_records\":30000");
+        int small = cluster.addBrokerNode();
+        pool.dedicate(small);
+        cluster.node(small).under("env", "MORTISE_JAVA_OPTS=-Xmx80m");
+
+        cluster.start();
+
+        awaitNodes("b", it -> it.equals(List.of(pool.idOf(small))));
+        assertThat(cluster.node(small).log()).contains("Connector a is FAILED: no memory");
+        awaitNodes("a", List.of(pool.idOf(first))::equals);
+    }
+
+    @Test
     void aLargeStateMovesWithItsQuery() throws Exception {
         int first = addNode();
         pool.create(
@@ -252,7 +350,7 @@ class ConnectorPoolTest {
         Await.until("the end of the node", () -> !cluster.node(small).isAlive());
         assertThat(cluster.node(small).log()).contains("OutOfMemoryError");
         cluster.kill(small);
-        pool.awaitStatus("sink", "no node with the role 'connectors' is connected");
+        pool.awaitStatus("sink", "has left the pool while it ran sink");
         device.publishWith().topic("alive").qos(MqttQos.AT_LEAST_ONCE).send();
         device.disconnect();
         assertThat(cluster.node(active).log()).containsOnlyOnce(" is active in term ");

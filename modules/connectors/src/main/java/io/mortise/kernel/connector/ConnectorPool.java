@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -70,6 +71,15 @@ public final class ConnectorPool implements AutoCloseable {
         /** The node of each task; empty if the tasks wait or run on the active node. */
         List<PoolNode> plan = List.of();
 
+        /** The tasks of {@link #plan}, or null. */
+        @Nullable RemoteTasks tasks;
+
+        /** The nodes that have received tasks from other nodes that are still connected. */
+        Set<PoolNode> onTrial = Set.of();
+
+        /** The nodes on which the tasks have failed after such a move. */
+        Set<PoolNode> avoided = new HashSet<>();
+
         boolean local;
         boolean renewing;
 
@@ -84,6 +94,10 @@ public final class ConnectorPool implements AutoCloseable {
         String name() {
             return group.definition().name();
         }
+
+        boolean hasFailed() {
+            return tasks != null && tasks.status().state() == State.FAILED;
+        }
     }
 
     private final Metadata metadata;
@@ -97,6 +111,7 @@ public final class ConnectorPool implements AutoCloseable {
     private final SequencedMap<Integer, PoolNode> nodes = new TreeMap<>();
     private final Map<String, Job> jobs = new TreeMap<>();
     private final Set<String> fallingBack = new HashSet<>();
+    private String lastDeparture = "";
     private long lastAssignment;
     private long changedNanos;
     private long firstJoinedNanos;
@@ -152,7 +167,20 @@ public final class ConnectorPool implements AutoCloseable {
     private synchronized void leave(PoolNode node) {
         if (nodes.remove(node.id(), node)) {
             changedNanos = clock.nanoTime();
-            LOG.info("Node {} has left the connector pool", node.id());
+            jobs.values().forEach(job -> job.avoided.remove(node));
+            List<String> running =
+                    jobs.values().stream()
+                            .filter(job -> job.plan.contains(node) && !job.group.isClosed())
+                            .map(Job::name)
+                            .toList();
+            lastDeparture =
+                    "Node %d has left the pool while it ran %s"
+                            .formatted(
+                                    node.id(),
+                                    running.isEmpty()
+                                            ? "no connector"
+                                            : String.join(", ", running));
+            LOG.info("{}", lastDeparture);
         }
     }
 
@@ -168,14 +196,24 @@ public final class ConnectorPool implements AutoCloseable {
 
     /** Returns null if the tasks belong on the active node. */
     private synchronized @Nullable ConnectorTasks place(Job job) {
-        jobs.put(job.name(), job);
+        Job previous = jobs.put(job.name(), job);
+        List<PoolNode> former = List.of();
+        if (previous != null && previous.group.definition().equals(job.group.definition())) {
+            former = previous.plan;
+            job.avoided = previous.avoided;
+        }
         changedNanos = clock.nanoTime();
         PoolDefinition pool = PoolDefinition.find(metadata.image());
         SequencedMap<PoolNode, Integer> candidates = pool == null ? null : candidates(job, loads());
         if (candidates != null && !candidates.isEmpty()) {
-            job.plan = TaskPlan.of(job.group.count(), job.together, candidates);
+            job.plan = TaskPlan.of(job.group.count(), job.together, candidates, former);
+            if (!former.isEmpty() && candidates.keySet().containsAll(former)) {
+                job.onTrial = new HashSet<>(job.plan);
+                former.forEach(job.onTrial::remove);
+            }
             fallingBack.remove(job.name());
-            return assign(job);
+            job.tasks = assign(job);
+            return job.tasks;
         }
         job.local = pool == null || (pool.fallBack() && fallingBack.contains(job.name()));
         return job.local ? null : new Waiting(job);
@@ -220,12 +258,15 @@ public final class ConnectorPool implements AutoCloseable {
         boolean known = nodes.isEmpty() || clock.nanoTime() - firstJoinedNanos >= GATHER_NANOS;
         SequencedMap<PoolNode, Integer> candidates = new LinkedHashMap<>();
         for (PoolNode node : nodes.values()) {
-            String obstacle = node.obstacle(job.group.definition());
+            String obstacle = node.obstacle(job.group);
             if (obstacle == null) {
                 candidates.put(
                         node, loads.getOrDefault(node, 0) - Collections.frequency(job.plan, node));
             }
             known &= !PoolNode.UNKNOWN.equals(obstacle);
+        }
+        if (!job.avoided.containsAll(candidates.keySet())) {
+            candidates.keySet().removeAll(job.avoided);
         }
         return known ? candidates : null;
     }
@@ -240,12 +281,28 @@ public final class ConnectorPool implements AutoCloseable {
         reviewDue.set(false);
         MetadataImage image = metadata.image();
         Predicate<String> defined = name -> image.connectors().find(name) != null;
-        jobs.values().removeIf(job -> job.group.isClosed());
+        jobs.values()
+                .removeIf(
+                        job ->
+                                job.group.isClosed()
+                                        && (!job.renewing
+                                                || clock.nanoTime() - changedNanos > CALM_NANOS));
         fallingBack.removeIf(defined.negate());
         nodes.values().forEach(node -> node.retainVerdicts(defined));
         PoolDefinition pool = PoolDefinition.find(image);
         Map<PoolNode, Integer> loads = loads();
-        for (Job job : jobs.values()) {
+        // The busiest node gives up a task first, so that no other node has to make up for it.
+        List<Job> busiestFirst =
+                jobs.values().stream()
+                        .sorted(
+                                Comparator.comparingInt(
+                                        job ->
+                                                -job.plan.stream()
+                                                        .mapToInt(it -> loads.getOrDefault(it, 0))
+                                                        .max()
+                                                        .orElse(0)))
+                        .toList();
+        for (Job job : busiestFirst) {
             if (!job.renewing && (pool == null ? !job.local : mustMove(job, pool, loads))) {
                 job.renewing = true;
                 changedNanos = clock.nanoTime();
@@ -259,10 +316,12 @@ public final class ConnectorPool implements AutoCloseable {
         if (candidates == null) {
             return false;
         } else if (!job.plan.isEmpty()) {
-            List<PoolNode> best = TaskPlan.of(job.plan.size(), job.together, candidates);
-            return isCalm()
-                    && !best.isEmpty()
-                    && TaskPlan.cost(best, candidates) < TaskPlan.cost(job.plan, candidates);
+            return job.hasFailed()
+                    ? mustReturn(job)
+                    : isCalm()
+                            && candidates.keySet().containsAll(job.plan)
+                            && !TaskPlan.of(job.plan.size(), job.together, candidates, job.plan)
+                                    .equals(job.plan);
         } else if (!candidates.isEmpty()) {
             return true;
         } else if (job.local && pool.fallBack()) {
@@ -280,6 +339,15 @@ public final class ConnectorPool implements AutoCloseable {
         return false;
     }
 
+    /** Undoes a move after which the tasks have failed, since their new node may lack memory. */
+    private static boolean mustReturn(Job job) {
+        boolean moved = job.avoided.addAll(job.onTrial);
+        if (moved) {
+            LOG.warn("Connector {} has failed after a move, which is undone", job.name());
+        }
+        return moved;
+    }
+
     /** While a generation is renewed, its tasks are missing from the loads. */
     private boolean isCalm() {
         return clock.nanoTime() - changedNanos > CALM_NANOS
@@ -294,14 +362,12 @@ public final class ConnectorPool implements AutoCloseable {
                 nodes.isEmpty()
                         ? "no node with the role 'connectors' is connected. Start one, or see"
                                 + " 'mortise connector pool --help'"
+                                + (lastDeparture.isEmpty() ? "" : ". " + lastDeparture)
                         : nodes.values().stream()
                                 .map(
                                         it ->
                                                 "node %d cannot run it: %s"
-                                                        .formatted(
-                                                                it.id(),
-                                                                it.obstacle(
-                                                                        job.group.definition())))
+                                                        .formatted(it.id(), it.obstacle(job.group)))
                                 .collect(Collectors.joining("; "));
         if (!obstacle.equals(job.obstacle)) {
             LOG.warn("Connector {} waits, because {}", job.name(), obstacle);

@@ -63,6 +63,11 @@ final class LocalTasks implements ConnectorTasks {
         group.close();
     }
 
+    /** Makes the tasks abandon their batches. Does not block, and does not replace {@link #end}. */
+    void abort() {
+        runners.forEach(runner -> runner.thread().abort());
+    }
+
     @Override
     public boolean restart(int index) {
         int at = indexes.indexOf(index);

@@ -68,24 +68,26 @@ final class PoolNode {
     }
 
     /** Returns why the node cannot run a connector, or null. Asks it if that is due. */
-    @Nullable String obstacle(ConnectorDefinition definition) {
+    @Nullable String obstacle(TaskGroup group) {
+        ConnectorDefinition definition = group.definition();
         long now = clock.nanoTime();
         Verdict known = verdicts.get(definition.name());
         if (known == null || !known.definition.equals(definition)) {
-            return ask(definition, UNKNOWN);
+            return ask(group, UNKNOWN);
         } else if (known.asking) {
             return now - known.sinceNanos > ANSWER_NANOS ? "it does not answer" : known.obstacle;
         } else if (known.obstacle != null && now - known.sinceNanos > ASK_AGAIN_NANOS) {
-            return ask(definition, known.obstacle);
+            return ask(group, known.obstacle);
         }
         return known.obstacle;
     }
 
-    private String ask(ConnectorDefinition definition, String meanwhile) {
+    private String ask(TaskGroup group, String meanwhile) {
+        ConnectorDefinition definition = group.definition();
         var asking = new Verdict(definition, meanwhile, true, clock.nanoTime());
         verdicts.put(definition.name(), asking);
         var _ =
-                call(0, new TaskMessage.Check(definition.name()))
+                call(0, new TaskMessage.Check(definition.name(), group.pluginSettingHashes()))
                         .whenComplete(
                                 (_, failure) -> {
                                     verdicts.replace(

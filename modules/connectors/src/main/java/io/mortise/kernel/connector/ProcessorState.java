@@ -303,7 +303,7 @@ final class ProcessorState implements AutoCloseable {
                         + ByteBufUtil.utf8Bytes(value);
     }
 
-    private static String hash(String text) {
+    static String hash(String text) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));

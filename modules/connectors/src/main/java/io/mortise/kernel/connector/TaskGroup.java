@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -102,6 +103,13 @@ final class TaskGroup implements AutoCloseable {
 
     PluginContext plugin() {
         return plugin;
+    }
+
+    /** Returns the hash of each of the plugin's settings in mortise.yaml, which may be secret. */
+    Map<String, String> pluginSettingHashes() {
+        Map<String, String> hashes = new TreeMap<>(plugin.config().values());
+        hashes.replaceAll((_, value) -> ProcessorState.hash(value));
+        return hashes;
     }
 
     ConnectorServices services() {

@@ -23,8 +23,12 @@ import java.util.UUID;
 sealed interface TaskMessage {
     // From the active node.
 
-    /** Is refused with the reason if the node cannot run a connector. */
-    record Check(String connector) implements TaskMessage {}
+    /**
+     * Is refused with the reason if the node cannot run a connector.
+     *
+     * @param pluginSettings see {@link TaskGroup#pluginSettingHashes}
+     */
+    record Check(String connector, Map<String, String> pluginSettings) implements TaskMessage {}
 
     /** Starts the tasks with these indexes out of {@code count}, or all if none is named. */
     record Start(String connector, List<Integer> tasks, int count) implements TaskMessage {}

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the tasks that the active node assigns to a node with the role {@code connectors}. They stop
@@ -113,18 +115,13 @@ public final class TaskNode implements AutoCloseable {
                 () ->
                         shares.values().stream()
                                 .filter(it -> it.stream.equals(stream))
-                                .forEach(it -> stop(it.command.connector(), it.id)));
+                                .forEach(this::abort));
         unjoined.set(stream);
     }
 
     private CompletionStage<TaskFrame> handle(NodeStream stream, TaskFrame frame) {
         return switch (frame.value(TaskMessage.class)) {
-            case TaskMessage.Check it ->
-                    inBackground(
-                            () -> {
-                                var unused = new RemoteBackend(stream, 0, services.topics());
-                                prepare(it.connector(), unused).close();
-                            });
+            case TaskMessage.Check it -> inBackground(() -> check(stream, it));
             case TaskMessage.Start it ->
                     start(new Share(stream, frame.assignment(), it, services.topics()));
             case TaskMessage.Stop it -> stop(it.connector(), frame.assignment());
@@ -138,11 +135,44 @@ public final class TaskNode implements AutoCloseable {
         return CompletableFuture.runAsync(action, scheduler::execute).thenApply(_ -> DONE);
     }
 
+    /** Also compares the plugin's settings, which may restrict what its connectors can reach. */
+    private void check(NodeStream stream, TaskMessage.Check command) {
+        var unused = new RemoteBackend(stream, 0, services.topics());
+        try (TaskGroup group = prepare(command.connector(), unused)) {
+            Map<String, String> own = group.pluginSettingHashes();
+            List<String> differing =
+                    Stream.concat(own.keySet().stream(), command.pluginSettings().keySet().stream())
+                            .distinct()
+                            .filter(
+                                    key ->
+                                            !Objects.equals(
+                                                    own.get(key),
+                                                    command.pluginSettings().get(key)))
+                            .map(key -> "plugins." + group.definition().plugin() + "." + key)
+                            .toList();
+            if (!differing.isEmpty()) {
+                throw new RefusedException(
+                        Reason.INVALID_CONFIG,
+                        "its mortise.yaml differs from the active node's in "
+                                + String.join(", ", differing));
+            }
+        }
+    }
+
     private CompletionStage<TaskFrame> start(Share share) {
         String name = share.command.connector();
         shares.put(name, share);
         scheduler.execute(() -> host.running().renewUnless(name, share.started::isDone));
         return share.started;
+    }
+
+    /** The successors may be running already, and the rest of a batch would overtake them. */
+    private void abort(Share share) {
+        LocalTasks tasks = share.tasks;
+        if (tasks != null) {
+            tasks.abort();
+        }
+        stop(share.command.connector(), share.id);
     }
 
     private CompletionStage<TaskFrame> stop(String name, long assignment) {

@@ -49,6 +49,9 @@ final class TaskThread {
     /** The start time of the current plugin call. Guarded by {@link #calling}. */
     private long calledNanos;
 
+    /** Guarded by {@link #calling}. */
+    private boolean aborted;
+
     private volatile boolean stopping;
     private volatile boolean polling;
     private volatile State state = State.RETRYING;
@@ -143,9 +146,21 @@ final class TaskThread {
         }
     }
 
+    /** Stops the task at once: interrupts its plugin call, and fails all later ones. */
+    void abort() {
+        stop();
+        synchronized (calling) {
+            aborted = true;
+            interrupt();
+        }
+    }
+
     /** Calls the plugin in a way that allows {@link #interrupt} to interrupt it. */
     <T extends @Nullable Object> T call(Callable<T> plugin) throws Exception {
         synchronized (calling) {
+            if (aborted) {
+                throw new InterruptedException("the task has been aborted");
+            }
             caller = Thread.currentThread();
             calledNanos = this.plugin.clock().nanoTime();
         }

@@ -19,7 +19,7 @@ import java.util.UUID;
 final class TaskMessageTest {
     private static final List<String> STORED =
             """
-            {'type':'Check','connector':'c'}
+            {'type':'Check','connector':'c','pluginSettings':{'k':'ab'}}
             {'type':'Start','connector':'c','tasks':[0,2],'count':4}
             {'type':'Stop','connector':'c'}
             {'type':'ReplayLetters','connector':'c'}

@@ -19,19 +19,35 @@ final class TaskPlanTest {
 
     @Test
     void tasksGoToTheNodesWithTheFewest() {
-        assertThat(TaskPlan.of(4, false, loads(2, 0, 1))).containsExactly("b", "b", "c", "a");
-        assertThat(TaskPlan.of(3, true, loads(2, 0, 1))).containsExactly("b", "b", "b");
-        assertThat(TaskPlan.of(1, false, new TreeMap<String, Integer>())).isEmpty();
+        assertThat(TaskPlan.of(4, false, loads(2, 0, 1), List.of()))
+                .containsExactly("b", "b", "c", "a");
+        assertThat(TaskPlan.of(3, true, loads(2, 0, 1), List.of())).containsExactly("b", "b", "b");
+        assertThat(TaskPlan.of(1, false, new TreeMap<String, Integer>(), List.of())).isEmpty();
     }
 
     @Test
-    void onlyAMoveThatEvensTheLoadsIsCheaper() {
-        SequencedMap<String, Integer> others = loads(1, 1, 0);
+    void tasksMoveOnlyToEvenOutTheLoads() {
+        assertThat(TaskPlan.of(1, false, loads(1, 1, 1), List.of("b"))).containsExactly("b");
+        assertThat(TaskPlan.of(1, false, loads(1, 1, 0), List.of("b"))).containsExactly("c");
+        assertThat(TaskPlan.of(2, true, loads(1, 1, 1), List.of("b", "b")))
+                .containsExactly("b", "b");
+        assertThat(TaskPlan.of(2, true, loads(1, 1, 0), List.of("b", "b")))
+                .containsExactly("c", "c");
+        assertThat(TaskPlan.of(4, false, loads(0, 0, 9), List.of("a", "a", "a", "a")))
+                .contains("b")
+                .doesNotContain("c");
+    }
 
-        assertThat(TaskPlan.cost(List.of("c"), others))
-                .isLessThan(TaskPlan.cost(List.of("a"), others))
-                .isLessThan(TaskPlan.cost(List.of("b"), others));
-        assertThat(TaskPlan.cost(List.of("a"), others))
-                .isEqualTo(TaskPlan.cost(List.of("b"), others));
+    @Test
+    void aNodeGivesUpNoMoreThanItsShare() {
+        assertThat(TaskPlan.of(2, false, loads(0, 3, 1), List.of("c", "c")))
+                .containsExactly("c", "a");
+        assertThat(
+                        TaskPlan.of(
+                                4,
+                                false,
+                                new TreeMap<>(Map.of("a", 0, "b", 0)),
+                                List.of("a", "a", "a", "a")))
+                .containsExactly("a", "a", "b", "b");
     }
 }

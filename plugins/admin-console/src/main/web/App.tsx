@@ -8,6 +8,7 @@ import { pause, REFRESH_MILLIS, useTask } from "./api/hooks";
 import { confined, loginNotice, me, session } from "./api/session";
 import type { Me } from "./api/types";
 import logo from "./logo.svg";
+import { Attention } from "./pages/Attention";
 import { Audit } from "./pages/Audit";
 import { Bans } from "./pages/Bans";
 import { Charts } from "./pages/Charts";
@@ -64,6 +65,7 @@ const SECTIONS: Section[] = [
   { id: "overview", label: "Overview", list: Overview, ofBroker: true },
   { id: "charts", label: "Charts", list: Charts, ofBroker: true },
   { id: "topics", group: "Messages", label: "Topics", list: Topics, item: Topic },
+  { id: "attention", group: "Applications", label: "Needs attention", list: Attention },
   {
     id: "clients",
     group: "Applications",

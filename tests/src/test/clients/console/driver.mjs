@@ -6,6 +6,7 @@
 
 import { createInterface } from "node:readline";
 import * as actions from "./actions.mjs";
+import * as attention from "./attention.mjs";
 import { browser, complaints, page } from "./browser.mjs";
 import * as cluster from "./cluster.mjs";
 import * as fleet from "./fleet.mjs";
@@ -22,6 +23,7 @@ import * as walks from "./walks.mjs";
 
 const steps = {
   ...actions,
+  ...attention,
   ...cluster,
   ...fleet,
   ...hostile,

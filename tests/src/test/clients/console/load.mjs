@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { accessible, DESKTOP, follow, main, open, page, press, row, see } from "./browser.mjs";
 
 /** Checks a page, and saves it in both themes and two widths. */
-async function capture(name) {
+export async function capture(name) {
   await accessible();
   for (const colorScheme of ["dark", "light"]) {
     await page.emulateMedia({ colorScheme });
@@ -29,7 +29,7 @@ export async function firstAfterOneClick(list, column, name) {
 
 export async function noProgress(list, name) {
   await open(list);
-  await see("no progress", row(name));
+  await row(name).getByText("no progress").waitFor({ timeout: 120_000 });
   await follow(name);
   await main.getByRole("img", { name: /^Messages per second/ }).waitFor();
   await capture(`${list}-one`);

@@ -22,6 +22,12 @@ function typed(text: string): unknown {
   return value;
 }
 
+/** Returns the text that `typedValues` reads as this value. */
+export function typedText(value: unknown): string {
+  if (typeof value !== "string") return JSON.stringify(value);
+  return /^(-?\d+|true|false|".*")$/s.test(value) ? `"${value}"` : value;
+}
+
 export function typedValues(pairs: [string, string][]): Record<string, unknown> {
   const repeated = pairs.find(([name], index) => pairs.findIndex(([other]) => other === name) < index);
   if (repeated) throw new Error(`${repeated[0]} is given twice.`);

@@ -12,14 +12,16 @@ import { openDialog } from "../ui/dialogs";
 import { Badge, Empty, Note, Page, Tabs } from "../ui/layout";
 import { NamedValues, OptionalNameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
+import { attempt } from "../ui/toasts";
 import { Text, TextOr } from "../ui/Text";
 import {
   confirmExchangeDeletion,
   confirmPolicyDeletion,
+  editPolicy,
   confirmUnbinding,
   CreateBinding,
   CreateExchange,
-  CreatePolicy,
+  PolicyForm,
   PublishToExchange,
 } from "./RoutingDialogs";
 
@@ -175,7 +177,7 @@ export function Bindings() {
 
 export function Policies() {
   return (
-    <RoutingPage tab={2} create={["Create policy", <CreatePolicy />]}>
+    <RoutingPage tab={2} create={["Create policy", <PolicyForm />]}>
       <RemoteList<Policy>
         name="policies"
         label="Policies"
@@ -198,6 +200,9 @@ export function Policies() {
             "Action",
             (it) => (
               <div class="actions">
+                <button aria-label={`Edit ${it.name}`} onClick={() => attempt(() => editPolicy(it))}>
+                  Edit
+                </button>
                 <Delete name={it.name} onClick={() => confirmPolicyDeletion(it)} />
               </div>
             ),

@@ -8,7 +8,7 @@ import { actsAs } from "../api/session";
 import type { Rates } from "../api/types";
 import { go, href, route } from "../route";
 import { useStore } from "../store";
-import { count } from "../text/format";
+import { count, plural } from "../text/format";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
 import { Await, Card, Empty, Note, Page, Protocol, State, Tile } from "../ui/layout";
@@ -24,11 +24,12 @@ interface Row {
   state: string;
   members: number;
   lag: number;
+  stalled?: boolean;
 }
 
 interface Details extends Omit<Row, "members"> {
   members: { name: string; address: string; assignments: Assignment[] }[];
-  positions: { topic: string; partition: number; offset: number; end: number; lag: number }[];
+  positions: { topic: string; partition: number; offset: number; end: number; lag: number; stalled?: boolean }[];
 }
 
 interface Assignment {
@@ -61,7 +62,17 @@ function assigned(assignments: Assignment[]) {
 
 export function Groups() {
   return (
-    <Page title="Consumer groups" about="Kafka and RocketMQ consumers that share topics, and how far behind they are.">
+    <Page
+      title="Consumer groups"
+      about="Kafka and RocketMQ consumers that share topics, and how far behind they are."
+      actions={
+        actsAs("operator") && (
+          <button class="primary" onClick={() => openDialog(<Reset />)}>
+            Create group
+          </button>
+        )
+      }
+    >
       <RemoteList<Row>
         name="groups"
         label="Groups"
@@ -86,8 +97,7 @@ export function Groups() {
             "State",
             (it) => (
               <>
-                <State state={it.state} />{" "}
-                <NoProgress consumers={it.members} backlog={it.lag} out={it.rates.messagesOut} />
+                <State state={it.state} /> <NoProgress stalled={it.stalled} />
               </>
             ),
           ],
@@ -125,6 +135,9 @@ export function Group({ name }: { name: string }) {
       <button class="danger" onClick={remove}>
         Delete
       </button>
+      {loaded.data.positions.length > 0 && (
+        <button onClick={() => openDialog(<DeleteOffsets group={loaded.data!} />)}>Forget a topic</button>
+      )}
       <button class="primary" onClick={() => openDialog(<Reset group={loaded.data!} />)}>
         Reset offsets
       </button>
@@ -137,7 +150,14 @@ export function Group({ name }: { name: string }) {
           <>
             <div class="tiles">
               <Tile label="Protocol" value={<Protocol id={group.protocol} />} />
-              <Tile label="State" value={<State state={group.state} />} />
+              <Tile
+                label="State"
+                value={
+                  <>
+                    <State state={group.state} /> <NoProgress stalled={group.stalled} />
+                  </>
+                }
+              />
               <Tile label="Members" value={count(group.members.length)} />
               <Tile label="Lag" value={count(group.lag)} />
             </div>
@@ -158,7 +178,15 @@ export function Group({ name }: { name: string }) {
                       </a>
                     ),
                   ],
-                  ["Partition", (it) => it.partition, "number"],
+                  [
+                    "Partition",
+                    (it) => (
+                      <>
+                        <NoProgress stalled={it.stalled} /> {it.partition}
+                      </>
+                    ),
+                    "number",
+                  ],
                   ["Committed", (it) => count(it.offset), "number"],
                   ["End", (it) => (it.end < 0 ? "–" : count(it.end)), "number minor"],
                   ["Lag", (it) => count(it.lag), "number"],
@@ -184,14 +212,41 @@ export function Group({ name }: { name: string }) {
   );
 }
 
-/** Nothing is reset before the preview of exactly these choices was shown. */
-function Reset({ group }: { group: Details }) {
-  const [form, field] = useForm({ to: "earliest", time: "", offset: "", topic: "", partition: "" });
+function DeleteOffsets({ group }: { group: Details }) {
+  const topics = [...new Set(group.positions.map((it) => it.topic))];
+  const [{ topic }, field] = useForm({ topic: topics[0] });
+  const positions = group.positions.filter((it) => it.topic === topic);
+  const submit = async () => {
+    await change("POST", path`/groups/${group.name}/delete-offsets`, { topic }, { protocol: group.protocol });
+    return `Deleted the offsets in ${topic}`;
+  };
+  return (
+    <FormDialog title="Delete the offsets of a topic" action="Delete offsets" danger onSubmit={submit}>
+      <Select label="Topic" options={topics} {...field("topic")} />
+      <Note tone="warning">
+        The group loses its offsets in {plural(positions.length, "partition")}, with a lag of{" "}
+        {count(positions.reduce((sum, it) => sum + it.lag, 0))}. Messages are not deleted.
+      </Note>
+    </FormDialog>
+  );
+}
+
+/** Resets a group, or creates one. Nothing happens before the preview of exactly these choices was shown. */
+function Reset({ group }: { group?: Details }) {
+  const [form, field] = useForm({
+    name: group?.name ?? "",
+    protocol: group?.protocol ?? "kafka",
+    to: "earliest",
+    time: "",
+    offset: "",
+    topic: "",
+    partition: "",
+  });
   const [preview, setPreview] = useState<{ of: object; positions: Move[] }>();
   const moves = preview?.of === form ? preview.positions : undefined;
   const submit = async () => {
-    const resource = path`/groups/${group.name}/reset`;
-    const query = { protocol: group.protocol };
+    const resource = group ? path`/groups/${form.name}/reset` : path`/groups/${form.name}/create`;
+    const query = { protocol: form.protocol };
     const body = {
       to: form.to,
       timestamp: form.to === "time" ? new Date(form.time).getTime() : undefined,
@@ -205,30 +260,39 @@ function Reset({ group }: { group: Details }) {
         ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true }, query)),
       });
     await change("POST", resource, { ...body, preview: false }, query);
-    return `Reset the offsets of ${group.name}`;
+    return group ? `Reset the offsets of ${form.name}` : `Created group ${form.name}`;
   };
+  const title = group ? "Reset offsets" : "Create group";
   return (
-    <FormDialog
-      title="Reset offsets"
-      wide
-      action={moves ? "Reset offsets" : "Preview"}
-      danger={!!moves}
-      onSubmit={submit}
-    >
-      {group.members.length > 0 && (
+    <FormDialog title={title} wide action={moves ? title : "Preview"} danger={!!moves && !!group} onSubmit={submit}>
+      {!group && (
+        <div class="field-row">
+          <Input label="Name" required {...field("name")} />
+          <Select label="Protocol" options={["kafka", "rocketmq"]} {...field("protocol")} />
+        </div>
+      )}
+      {!!group?.members.length && (
         <Note tone="warning">
           The group has members. Stop its consumers before the reset; a preview works meanwhile.
         </Note>
       )}
       <div class="field-row">
-        <Select label="Reset to" options={["earliest", "latest", "time", "offset"]} {...field("to")} />
+        <Select
+          label={group ? "Reset to" : "Start at"}
+          options={["earliest", "latest", "time", "offset"]}
+          {...field("to")}
+        />
         {form.to === "time" && <Input label="Time" required type="datetime-local" {...field("time")} />}
         {form.to === "offset" && <Input label="Offset" required digits {...field("offset")} />}
-        <Select
-          label="Topic"
-          options={[["", "all"], ...new Set(group.positions.map((it) => it.topic))]}
-          {...field("topic")}
-        />
+        {group ? (
+          <Select
+            label="Topic"
+            options={[["", "all"], ...new Set(group.positions.map((it) => it.topic))]}
+            {...field("topic")}
+          />
+        ) : (
+          <Input label="Topic" required {...field("topic")} />
+        )}
         {form.topic && <Input label="Partition" digits placeholder="all" {...field("partition")} />}
       </div>
       {moves && (

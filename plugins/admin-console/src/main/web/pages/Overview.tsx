@@ -11,6 +11,7 @@ import { bytes, count, percent, rate } from "../text/format";
 import { Await, Badge, Card, Note, Page, Protocol, Tile } from "../ui/layout";
 import { Table } from "../ui/tables";
 import { Ago, Text } from "../ui/Text";
+import { AttentionTable, useAttention } from "./Attention";
 import { ProtocolChart } from "./Charts";
 import { ValuePreview } from "./MessageTable";
 import { PublishButton } from "./Publish";
@@ -19,20 +20,20 @@ import { NoTopics } from "./Topics";
 const SECONDS = 300;
 const TOPICS_ASKED = 100;
 const TOPICS_SHOWN = 6;
+const ENTRIES_SHOWN = 12;
 
 export function Overview() {
   const statistics = useStatistics(SECONDS);
   const { data: health, error } = useResource<Health>("/health");
   const cluster = useResource<Cluster>("/cluster", {}, 0).data;
-  const troubles = health ? [...health.waitingFor, ...health.alarms.map((it) => `${it.name}: ${it.message}`)] : [];
+  const entries = useAttention().data?.entries ?? [];
+  // The list has the active node's alarms, and this node may be another one.
+  const alarms = health?.alarms.filter((it) => !entries.some(({ kind, name }) => kind === "alarm" && name === it.name));
+  const troubles = [...(health?.waitingFor ?? []), ...(alarms ?? []).map((it) => `${it.name}: ${it.message}`)];
   const state = error ? (
     <Badge tone="bad">no answer</Badge>
   ) : (
-    health && (
-      <Badge tone={troubles.length ? "warning" : "good"}>
-        {!health.ready ? "not ready" : troubles.length ? "degraded" : "healthy"}
-      </Badge>
-    )
+    health && <Condition health={health} entries={entries.length} />
   );
   return (
     <Page
@@ -56,6 +57,14 @@ export function Overview() {
           </p>
         </Note>
       )}
+      {entries.length > 0 && (
+        <Card
+          title="Needs attention"
+          actions={entries.length > ENTRIES_SHOWN && <a href={href("attention")}>All {count(entries.length)}</a>}
+        >
+          <AttentionTable entries={entries.slice(0, ENTRIES_SHOWN)} />
+        </Card>
+      )}
       <Await loaded={statistics}>
         {(samples) => (
           <>
@@ -71,6 +80,12 @@ export function Overview() {
       {!!statistics.data?.length && <Protocols now={statistics.data.at(-1)!} cluster={cluster} />}
     </Page>
   );
+}
+
+function Condition({ health, entries }: { health: Health; entries: number }) {
+  if (!health.ready) return <Badge tone="warning">not ready</Badge>;
+  if (health.alarms.length + health.waitingFor.length > 0) return <Badge tone="warning">degraded</Badge>;
+  return entries > 0 ? <Badge tone="warning">needs attention</Badge> : <Badge tone="good">healthy</Badge>;
 }
 
 function Totals({ now }: { now: Sample }) {

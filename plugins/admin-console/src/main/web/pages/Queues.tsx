@@ -20,6 +20,7 @@ import { detailRows } from "./Clients";
 import { ExportMessages, MessageTable } from "./MessageTable";
 import { QueueConsumers } from "./QueueConsumers";
 import { CreateBinding, CreateQueue, DeleteQueue } from "./RoutingDialogs";
+import { TakeMessages } from "./TakeMessages";
 
 type Row = Rated<Schemas["Queue"]>;
 
@@ -65,15 +66,7 @@ export function Queues() {
                 </a>{" "}
                 {!it.durable && <Badge>transient</Badge>}
                 {it.sharedSubscription && <Badge>shared subscription</Badge>}
-                {it.streamTopic ? (
-                  <Badge>stream</Badge>
-                ) : (
-                  <NoProgress
-                    consumers={it.consumers}
-                    backlog={it.ready + it.unacknowledged}
-                    out={it.rates.messagesOut}
-                  />
-                )}
+                {it.streamTopic ? <Badge>stream</Badge> : <NoProgress stalled={it.stalled} />}
               </>
             ),
             "name",
@@ -128,9 +121,15 @@ export function Queue({ name }: { name: string }) {
         </>
       )}
       {!loaded.data.streamTopic && (
-        <button class="danger" onClick={purge}>
-          Purge
-        </button>
+        <>
+          {!loaded.data.sharedSubscription && (
+            <button onClick={() => openDialog(<TakeMessages queue={name} moves />)}>Move</button>
+          )}
+          <button onClick={() => openDialog(<TakeMessages queue={name} />)}>Discard some</button>
+          <button class="danger" onClick={purge}>
+            Purge
+          </button>
+        </>
       )}
       {messages.some((it) => it.death) && (
         <button class="primary" onClick={() => openDialog(<Replay queue={name} />)}>

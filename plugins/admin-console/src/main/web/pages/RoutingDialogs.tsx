@@ -3,12 +3,12 @@
 
 import { useState } from "preact/hooks";
 import { change, get, path } from "../api/client";
-import { clientsQueueName, declare, remove, stored, typedBinding, typedValues } from "../api/topology";
+import { clientsQueueName, declare, remove, stored, typedBinding, typedText, typedValues } from "../api/topology";
 import type { Answer, Schemas } from "../api/types";
 import { go } from "../route";
 import { count, plural } from "../text/format";
 import { visible } from "../text/visible";
-import { confirm, FormDialog } from "../ui/dialogs";
+import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Checkbox, Input, type Pair, Pairs, Select, TextArea, useForm } from "../ui/fields";
 import { Note } from "../ui/layout";
 import { Named } from "../ui/Name";
@@ -189,36 +189,52 @@ export function confirmUnbinding(binding: Schemas["Binding"]) {
 
 const DISCARDING_KEYS = ["max-length", "max-length-bytes", "max-age", "message-ttl", "expires", "delivery-limit"];
 
-export function CreatePolicy() {
+type Policy = Schemas["TopologyObject"];
+
+/** Opens the form with the stored policy, because the list has its values only as text. */
+export async function editPolicy({ name, operator }: Schemas["Policy"]) {
+  const kind = operator ? "operatorPolicies" : "policies";
+  const policy = (await stored(kind)).find((it) => it.name === name);
+  if (!policy) throw new Error(`The policy ${name} has been deleted.`);
+  openDialog(<PolicyForm kind={kind} edited={policy} />);
+}
+
+export function PolicyForm({ kind = "policies", edited }: { kind?: "policies" | "operatorPolicies"; edited?: Policy }) {
   const [form, field] = useForm({
-    name: "",
-    pattern: "",
-    applyTo: "queues" as NonNullable<Schemas["TopologyObject"]["applyTo"]>,
-    priority: "0",
+    name: edited?.name ?? "",
+    pattern: edited?.pattern ?? "",
+    applyTo: edited?.applyTo ?? "queues",
+    priority: String(edited?.priority ?? 0),
   });
-  const [pairs, pairFields] = useTypedPairs("setting", [["", ""]]);
+  const before: Record<string, unknown> = edited?.definition ?? {};
+  const texts = Object.entries(before).map(([name, value]): Pair => [name, typedText(value)]);
+  const [pairs, pairFields] = useTypedPairs("setting", edited ? texts : [["", ""]]);
+  const isUnchanged = ([name, text]: Pair) => texts.some((it) => it[0] === name && it[1] === text);
   // An acceptance holds only for the policy as it was when the box was checked.
   const version = JSON.stringify([form, pairs]);
   const [accepted, setAccepted] = useState("");
-  const discarding = pairs.map(([name]) => name).filter((it) => DISCARDING_KEYS.includes(it));
-  const create = async () => {
-    if ((await stored("policies")).some((it) => it.name === form.name))
-      throw new Error(`The policy ${form.name} exists already.`);
-    return declare(
-      "policies",
-      { ...form, priority: Number(form.priority), definition: typedValues(pairs) },
-      `policy ${form.name}`,
-    );
+  const sameQueues =
+    form.pattern === edited?.pattern && form.applyTo === edited.applyTo && Number(form.priority) === edited.priority;
+  const isHarmless = (pair: Pair) => sameQueues && (isUnchanged(pair) || Number(pair[1]) >= Number(before[pair[0]]));
+  const discarding = pairs.filter((it) => DISCARDING_KEYS.includes(it[0]) && !isHarmless(it)).map(([name]) => name);
+  const save = async () => {
+    if (!edited && (await stored(kind)).some((it) => it.name === form.name))
+      throw new Error(`The policy ${form.name} exists already. Edit it instead.`);
+    // A list or a table has no form as text, so an unchanged value stays as it is.
+    const kept = Object.fromEntries(pairs.filter(isUnchanged).map(([name]) => [name, before[name]]));
+    const policy = { ...form, priority: Number(form.priority), definition: { ...typedValues(pairs), ...kept } };
+    const outcome = await declare(kind, policy, `policy ${form.name}`);
+    return edited ? `Saved policy ${form.name}` : outcome;
   };
   return (
     <FormDialog
-      title="Create policy"
-      action="Create"
+      title={edited ? "Edit policy" : "Create policy"}
+      action={edited ? "Save" : "Create"}
       disabled={discarding.length > 0 && accepted !== version}
-      onSubmit={create}
+      onSubmit={save}
     >
       <div class="field-row">
-        <Input label="Name" required {...field("name")} />
+        <Input label="Name" required disabled={!!edited} {...field("name")} />
         <Input
           label="Pattern"
           required

@@ -92,7 +92,7 @@ export function Sessions() {
           ["Subscriptions", (it) => count(it.subscriptions), "number minor"],
           ["In flight", (it) => count(it.inFlight), "number minor"],
           ["Shared backlog", (it) => count(it.sharedBacklog), "number minor"],
-          ["Behind", behind, "number"],
+          ["Behind", behind, "number", "backlog"],
         ]}
       />
     </Page>

@@ -19,7 +19,7 @@ interface Flow {
   protocols: { protocol: string; rates: Rates }[];
   clients: { protocol: string; name: string; address: string; rates: Rates }[];
   writingConnectors: { name: string; rate: number }[];
-  readers: (Reader & { rate: number })[];
+  readers: (Reader & { rate: number; stalled?: boolean })[];
   readerCount: number;
 }
 
@@ -106,7 +106,7 @@ function Picture({ topic, flow }: { topic: TopicRow; flow: Flow }) {
           <a href={readerAddress(it)}>
             <Text value={readerName(it)} most={60} />
           </a>{" "}
-          <NoProgress consumers={it.consumers} backlog={it.backlog} out={it.rate} />
+          <NoProgress stalled={it.stalled} />
         </span>
         <small>
           {it.protocol && <Protocol id={it.protocol} />} {it.kind} ·{" "}

@@ -6,6 +6,7 @@ const PATHS = {
   topics: "M12 3 3 8l9 5 9-5zM3 12.5l9 5 9-5M3 17l9 5 9-5",
   clients: "M3 5h18v11H3zM8 20h8M12 16v4",
   sessions: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 7v5l3 3",
+  attention: "M12 4l9 16H3zM12 10v4M12 17v.5",
   groups: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
   queues: "M4 7v10M9 7v10M14 7v10M18 9l3 3-3 3",
   exchanges: "M3 12h6M9 12l6-7h6M9 12h12M9 12l6 7h6",

@@ -28,9 +28,9 @@ export const GROWTH_COLUMN: Column<Rated & { streamTopic?: string | null }> = [
   "growth",
 ];
 
-/** Marks a reader that has consumers and a backlog, but has finished no message in the last interval. */
-export function NoProgress({ consumers, backlog, out }: { consumers: number; backlog: number | null; out: number }) {
-  return consumers > 0 && !!backlog && out === 0 ? <Badge tone="warning">no progress</Badge> : null;
+/** Marks a reader that the broker has found to be stuck. */
+export function NoProgress({ stalled }: { stalled?: boolean }) {
+  return stalled ? <Badge tone="warning">no progress</Badge> : null;
 }
 
 interface HistoryProps {

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             ExchangeCommands.List.class,
             ExchangeCommands.Bindings.class,
-            ExchangeCommands.Policies.class
+            ExchangeCommands.Policies.class,
+            SetPolicyCommand.class
         })
 final class ExchangeCommands {
     private ExchangeCommands() {}

@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
         subcommands = {
             GroupCommands.List.class,
             GroupCommands.Describe.class,
+            GroupCommands.Create.class,
             GroupCommands.Reset.class,
+            GroupCommands.DeleteOffsets.class,
             GroupCommands.Delete.class
         })
 final class GroupCommands {
@@ -103,15 +105,9 @@ final class GroupCommands {
         }
     }
 
-    @Command(
-            name = "reset",
-            description = "Moves the positions of a group that has no members.",
-            footer = {
-                "",
-                "  mortise group reset billing --to earliest --dry-run",
-                "  mortise group reset billing --to 2h --topic orders"
-            })
-    static final class Reset extends OfOneGroup {
+    /** The base class of commands that set positions. */
+    @Command
+    abstract static class WithTarget extends OfOneGroup {
         @Option(
                 names = "--to",
                 required = true,
@@ -124,7 +120,9 @@ final class GroupCommands {
         @Option(
                 names = "--topic",
                 paramLabel = "TOPIC",
-                description = "Only in this topic (default: wherever it has a position).")
+                description =
+                        "Only in this topic (default: wherever it has a position). A new group"
+                                + " needs it.")
         private @Nullable String topic;
 
         @Option(
@@ -136,12 +134,11 @@ final class GroupCommands {
         @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
         private boolean dryRun;
 
-        @Override
-        void run(ControlClient broker) {
+        final void send(ControlClient broker, String action, String outcome) {
             ObjectNode body =
                     target().put("topic", topic).put("partition", partition).put("preview", dryRun);
             var moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "LAG");
-            for (JsonNode each : broker.send("POST", path("/reset"), body).path("positions")) {
+            for (JsonNode each : broker.send("POST", path(action), body).path("positions")) {
                 moves.row(
                         text(each, "topic"),
                         text(each, "partition"),
@@ -153,7 +150,7 @@ final class GroupCommands {
             out().println(
                             dryRun
                                     ? "nothing is changed (--dry-run)"
-                                    : "group '" + Printable.line(name) + "' is reset");
+                                    : "group '" + Printable.line(name) + "' is " + outcome);
         }
 
         private ObjectNode target() {
@@ -173,6 +170,66 @@ final class GroupCommands {
                                 + Moment.EXPECTED);
             }
             return body.put("to", "time").put("timestamp", Math.max(0, time.toEpochMilli()));
+        }
+    }
+
+    @Command(
+            name = "reset",
+            description = "Moves the positions of a group that has no members.",
+            footer = {
+                "",
+                "  mortise group reset billing --to earliest --dry-run",
+                "  mortise group reset billing --to 2h --topic orders"
+            })
+    static final class Reset extends WithTarget {
+        @Override
+        void run(ControlClient broker) {
+            send(broker, "/reset", "reset");
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Creates a group at a position, before its consumers start.",
+            footer = {"", "  mortise group create billing --topic orders --to 2h"})
+    static final class Create extends WithTarget {
+        @Override
+        void run(ControlClient broker) {
+            send(broker, "/create", "created");
+        }
+    }
+
+    @Command(
+            name = "delete-offsets",
+            description = "Deletes a group's positions in a topic that it no longer reads.")
+    static final class DeleteOffsets extends OfOneGroup {
+        @Option(
+                names = "--topic",
+                required = true,
+                paramLabel = "TOPIC",
+                description = "The topic.")
+        private String topic = "";
+
+        @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
+        private boolean dryRun;
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode body =
+                    ControlClient.MAPPER
+                            .createObjectNode()
+                            .put("topic", topic)
+                            .put("preview", dryRun);
+            JsonNode answer = broker.send("POST", path("/delete-offsets"), body);
+            out().println(
+                            "the positions in %s partitions, with a lag of %s, %s"
+                                    .formatted(
+                                            text(answer, "partitions"),
+                                            text(answer, "lag"),
+                                            dryRun
+                                                    ? "would be deleted; nothing is changed"
+                                                            + " (--dry-run)"
+                                                    : "are deleted"));
         }
     }
 

@@ -3,6 +3,7 @@
 package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,15 +11,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code queue} commands, which inspect, replay and purge queues. */
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The {@code queue} commands, which manage queues and their messages. */
 @Command(
         name = "queue",
         description = "AMQP's queues and MQTT's shared subscriptions.",
         mixinStandardHelpOptions = true,
         subcommands = {
             QueueCommands.List.class,
+            QueueCommands.Create.class,
+            QueueCommands.Delete.class,
             QueueCommands.Peek.class,
             QueueCommands.Replay.class,
+            QueueCommands.Move.class,
             QueueCommands.Purge.class
         })
 final class QueueCommands {
@@ -107,27 +117,160 @@ final class QueueCommands {
             JsonNode body = ControlClient.MAPPER.createObjectNode().put("limit", limit);
             JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/replay", body);
             out().println("replayed " + text(answer, "replayed"));
-            answer.path("skippedBecause")
-                    .properties()
-                    .forEach(
-                            it ->
-                                    out().println(
-                                                    "skipped "
-                                                            + it.getValue()
-                                                            + ": "
-                                                            + Printable.line(it.getKey())));
+            printSkipped(answer, out());
+        }
+    }
+
+    private static void printSkipped(JsonNode answer, PrintWriter out) {
+        answer.path("skippedBecause")
+                .properties()
+                .forEach(
+                        it ->
+                                out.println(
+                                        "skipped "
+                                                + it.getValue()
+                                                + ": "
+                                                + Printable.line(it.getKey())));
+    }
+
+    @Command(name = "create", description = "Creates a durable AMQP queue.")
+    static final class Create extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--argument",
+                paramLabel = "KEY=VALUE",
+                description =
+                        "An argument of the queue, such as x-max-length=1000. May be repeated.")
+        private Map<String, String> arguments = new LinkedHashMap<>();
+
+        @Override
+        void run(ControlClient broker) {
+            ObjectNode queue = ControlClient.MAPPER.createObjectNode().put("name", name);
+            TypedValues.putAll(arguments, queue.putObject("arguments"));
+            boolean created =
+                    broker.send("PUT", "/topology/queues", queue).path("changed").asBoolean();
+            out().println(
+                            "queue '"
+                                    + Printable.line(name)
+                                    + (created ? "' is created" : "' exists already"));
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a durable AMQP queue with its bindings.")
+    static final class Delete extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--force",
+                description = "Deletes it although it has messages or consumers.")
+        private boolean force;
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode queue = broker.get("/queues/" + encoded(name));
+            long messages =
+                    Stream.of("ready", "unacknowledged", "delayed", "dead")
+                            .mapToLong(it -> queue.path(it).asLong())
+                            .sum();
+            int consumers = queue.path("consumers").asInt();
+            String contents =
+                    "queue '%s' has %d messages and %d consumers"
+                            .formatted(Printable.line(name), messages, consumers);
+            if (!force && messages + consumers > 0) {
+                throw CommandFailure.refused(contents + "; --force deletes it nevertheless");
+            }
+            out().println(contents);
+            JsonNode identity = ControlClient.MAPPER.createObjectNode().put("name", name);
+            if (!broker.send("POST", "/topology/queues/delete", identity)
+                    .path("changed")
+                    .asBoolean()) {
+                throw CommandFailure.refused(
+                        "only durable AMQP queues can be deleted; others belong to their clients");
+            }
+            out().println("queue '" + Printable.line(name) + "' is deleted");
+        }
+    }
+
+    /** The base class of commands that take all or some of the ready messages. */
+    @Command
+    abstract static class OfMessages extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        String name = "";
+
+        @Option(
+                names = {"-n", "--limit"},
+                paramLabel = "N",
+                description = "Only the first N (default: all).")
+        @Nullable Long limit;
+
+        @Option(
+                names = "--before",
+                paramLabel = "TIME",
+                description =
+                        "Only those published before a time (2026-12-19T18:00:00Z) or a while ago"
+                                + " (10m, 2h, 7d).")
+        @Nullable String before;
+
+        @Option(names = "--dry-run", description = "Counts the messages, and changes nothing.")
+        boolean dryRun;
+
+        final ObjectNode selection() {
+            Instant time = before == null ? null : Moment.parse(before);
+            if (before != null && time == null) {
+                throw CommandFailure.misused("--before '" + before + "' " + Moment.EXPECTED);
+            }
+            return ControlClient.MAPPER
+                    .createObjectNode()
+                    .put("limit", limit)
+                    .put("before", time == null ? null : time.toEpochMilli())
+                    .put("preview", dryRun);
+        }
+
+        final void send(
+                ControlClient broker, String action, JsonNode body, String member, String verb) {
+            JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/" + action, body);
+            out().println(
+                            dryRun
+                                    ? text(answer, member)
+                                            + " would be "
+                                            + verb
+                                            + "; nothing is changed (--dry-run)"
+                                    : verb + " " + text(answer, member));
+            printSkipped(answer, out());
+        }
+    }
+
+    @Command(
+            name = "move",
+            description = "Moves the messages that wait in an AMQP queue to another one.")
+    static final class Move extends OfMessages {
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "QUEUE",
+                description = "The queue that receives them.")
+        private String target = "";
+
+        @Override
+        void run(ControlClient broker) {
+            send(broker, "move", selection().put("to", target), "moved", "moved");
         }
     }
 
     @Command(
             name = "purge",
             description = "Drops the messages that wait in a queue; those with consumers stay.")
-    static final class Purge extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Purge extends OfMessages {
         @Override
         void run(ControlClient broker) {
+            if (limit != null || before != null || dryRun) {
+                // An older broker does not know this route, and so cannot purge everything instead.
+                send(broker, "discard", selection(), "discarded", "purged");
+                return;
+            }
             JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/purge", null);
             out().println("purged " + text(answer, "purged"));
         }

@@ -42,6 +42,22 @@ final class SessionCommands {
                 "for any member of its shared subscriptions."
             })
     static final class List extends ListCommand {
+        @Option(
+                names = "--by-backlog",
+                description = "Lists the sessions with the most waiting messages first.")
+        private boolean byBacklog;
+
+        @Option(
+                names = "--search",
+                paramLabel = "TEXT",
+                description = "Only the client ids that contain this text.")
+        private String search = "";
+
+        @Override
+        String target() {
+            return "/sessions?search=" + encoded(search) + (byBacklog ? "&sort=backlog" : "");
+        }
+
         List() {
             super(
                     "sessions",

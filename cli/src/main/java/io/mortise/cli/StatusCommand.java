@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The {@code status} command, which shows the broker's health and listeners. */
 @Command(name = "status", description = "Shows whether the broker serves, and where.")
@@ -53,6 +55,17 @@ final class StatusCommand extends BrokerCommand {
                             + degraded.get(i).asText()
                             + (alarm.isEmpty() ? "" : " [" + alarm + "]"));
         }
+        Set<String> printed =
+                health.path("alarms")
+                        .valueStream()
+                        .map(it -> text(it, "name"))
+                        .collect(Collectors.toSet());
+        AttentionLines.read(broker).stream()
+                .filter(
+                        it ->
+                                !text(it, "kind").equals("alarm")
+                                        || !printed.contains(text(it, "name")))
+                .forEach(it -> AttentionLines.print(it, out));
         out.println("version   " + text(cluster, "version"));
         if (cluster.has("features")) { // Absent before 0.9.0.
             List<String> features =

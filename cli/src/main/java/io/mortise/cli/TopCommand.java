@@ -61,9 +61,17 @@ final class TopCommand extends BrokerCommand {
                             MESSAGE_RATES,
                             "ready",
                             "unacknowledged",
-                            "consumers"),
+                            "consumers",
+                            "stalled"),
                     Section.of(
-                            "groups", "GROUP", "lag", MESSAGE_RATES, "lag", "members", "protocol"),
+                            "groups",
+                            "GROUP",
+                            "lag",
+                            MESSAGE_RATES,
+                            "lag",
+                            "members",
+                            "protocol",
+                            "stalled"),
                     Section.of("clients", "CLIENT", "rate", ALL_RATES, "protocol", "address"));
 
     @Parameters(
@@ -107,11 +115,13 @@ final class TopCommand extends BrokerCommand {
                                 .isPresent();
         do {
             List<Table> tables = shown.stream().map(it -> table(broker, it)).toList();
+            List<JsonNode> attention = kind == null ? AttentionLines.read(broker) : List.of();
             plainOut().print(refreshes ? CLEAR_SCREEN : "");
             for (Table table : tables) {
                 table.print(out());
                 out().println();
             }
+            attention.forEach(it -> AttentionLines.print(it, out()));
             out().flush();
             LockSupport.parkNanos(refreshes ? TimeUnit.SECONDS.toNanos(REFRESH_SECONDS) : 0);
         } while (refreshes && !Thread.currentThread().isInterrupted());
@@ -153,7 +163,12 @@ final class TopCommand extends BrokerCommand {
     }
 
     private static Column member(String name) {
-        return new Column(name.toUpperCase(Locale.ROOT), row -> text(row, name));
+        return new Column(
+                name.toUpperCase(Locale.ROOT),
+                row ->
+                        row.path(name).isBoolean()
+                                ? (row.path(name).asBoolean() ? "yes" : "no")
+                                : text(row, name));
     }
 
     private static Column rate(String title, String name) {

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -24,4 +27,28 @@ public interface ConsumerGroupChanges extends ConsumerGroups {
 
     /** Deletes a group and its positions. */
     CompletionStage<Void> deleteGroup(TenantId tenant, String name);
+
+    /**
+     * Creates a group with positions. If a group of that name exists, this is like {@link
+     * #moveGroup}. By default, the stage fails with {@code UNSUPPORTED}.
+     */
+    default CompletionStage<Void> createGroup(
+            TenantId tenant, String name, List<Position> positions) {
+        return unsupported("create groups");
+    }
+
+    /**
+     * Deletes the positions of a group in one topic. A protocol may allow that while the group has
+     * members that do not read the topic. By default, the stage fails with {@code UNSUPPORTED}.
+     */
+    default CompletionStage<Void> deletePositions(TenantId tenant, String name, String topic) {
+        return unsupported("delete the positions of one topic");
+    }
+
+    private static CompletionStage<Void> unsupported(String action) {
+        return CompletableFuture.failedFuture(
+                new RefusedException(
+                        Reason.UNSUPPORTED,
+                        "the group's plugin cannot " + action + ": upgrade the plugin"));
+    }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.security.Principal;
@@ -12,6 +14,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -80,6 +83,19 @@ public interface ProtocolQueues {
      *     exists, the queue is full, or the message was refused
      */
     CompletionStage<Void> replay(TenantId tenant, StoredMessage message);
+
+    /**
+     * Like {@link #replay}, for any message of one of this protocol's queues, and another queue. By
+     * default, the stage fails with {@code UNSUPPORTED}.
+     *
+     * @param queue the target, by the name that the protocol's clients use
+     */
+    default CompletionStage<Void> copy(TenantId tenant, StoredMessage message, String queue) {
+        return CompletableFuture.failedFuture(
+                new RefusedException(
+                        Reason.UNSUPPORTED,
+                        "the queue's plugin cannot move messages: upgrade the plugin"));
+    }
 
     /**
      * A protocol's description of a queue.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Topic;
 
@@ -32,4 +33,12 @@ public interface TrafficMeter {
 
     /** Counts a batch to the client. */
     void delivered(Topic topic, long messages, long bytes);
+
+    /**
+     * Counts a message or batch from the client that was refused, so that operators learn of
+     * publishers that keep failing. The refusal's message should name the topic or queue.
+     */
+    default void refused(Refusal refusal) {
+        // default for a broker without statistics
+    }
 }

@@ -150,4 +150,39 @@ class GroupsTest {
                     "{'topic': '%s', 'partition': 0, 'value': '%s'}".formatted(name, value));
         }
     }
+
+    @Test
+    void aGroupIsCreatedAtAPositionAndForgetsOneTopic() throws Exception {
+        topicOfThree("kept");
+        topicOfThree("dropped");
+        api.command(0, "group", "create", "late", "--topic", "kept", "--to", "2", "--dry-run");
+        api.refused(404, "GET", "/groups/late", "");
+
+        api.command(0, "group", "create", "late", "--topic", "kept", "--to", "2");
+        api.refused(409, "POST", "/groups/late/create", "{'to': 'earliest', 'topic': 'kept'}");
+        api.refused(400, "POST", "/groups/other/create", "{'to': 'earliest'}");
+        api.command(0, "group", "reset", "late", "--topic", "dropped", "--to", "1");
+
+        try (var consumer = api.kafka("late", "classic")) {
+            consumer.subscribe(List.of("kept"));
+            poll(consumer, 1);
+            assertThat(consumer.position(new TopicPartition("kept", 0))).isEqualTo(3);
+            api.refused(409, "POST", "/groups/late/delete-offsets", "{'topic': 'kept'}");
+            assertThat(
+                            api.command(
+                                    0,
+                                    "group",
+                                    "delete-offsets",
+                                    "late",
+                                    "--topic",
+                                    "dropped",
+                                    "--dry-run"))
+                    .contains("with a lag of 2, would be deleted");
+            assertThat(api.get("/groups/late").path("positions").toString()).contains("dropped");
+            api.command(0, "group", "delete-offsets", "late", "--topic", "dropped");
+        }
+        assertThat(api.get("/groups/late").path("positions").toString())
+                .contains("kept")
+                .doesNotContain("dropped");
+    }
 }

@@ -266,7 +266,10 @@ class OpenApiTest {
                 "/groups/readers",
                 "/groups/readers?protocol=kafka");
         api.post("/groups/readers/reset", "{'to': 'latest'}");
+        api.post("/groups/later/create", "{'to': 'latest', 'topic': 'a'}");
+        api.post("/groups/later/delete-offsets", "{'topic': 'a'}");
         api.call(200, "DELETE", "/groups/readers", "");
+        getAll("/attention", "/sessions?sort=backlog");
     }
 
     private static void queues() throws Exception {
@@ -286,6 +289,10 @@ class OpenApiTest {
                 "/bindings",
                 "/policies");
         api.post("/queues/=../replay", "{'limit': 1}");
+        api.call(200, "PUT", "/topology/queues", "{'name': 'parked'}");
+        api.post("/queues/=../move", "{'to': 'parked', 'preview': true}");
+        api.post("/queues/=../discard", "{'limit': 1}");
+        api.post("/topology/queues/delete", "{'name': 'parked'}");
         api.post("/queues/=../purge", "");
         String publish = "/exchanges/amq.default/publish";
         assertThat(

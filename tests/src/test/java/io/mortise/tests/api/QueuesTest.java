@@ -199,6 +199,78 @@ class QueuesTest {
                 .containsOnly("2");
     }
 
+    @Test
+    void aPartOfAQueueIsMovedWithItsProperties() throws Exception {
+        api.command(0, "queue", "create", "source");
+        api.command(0, "queue", "create", "target", "--argument", "x-max-priority=3");
+        channel.queueBind("source", "amq.direct", "größe");
+        var properties =
+                new AMQP.BasicProperties.Builder()
+                        .messageId("m")
+                        .priority(2)
+                        .headers(Map.of("n", 7L))
+                        .build();
+        channel.basicPublish("amq.direct", "größe", properties, new byte[] {-1});
+        channel.waitForConfirmsOrDie();
+        publish("source", "second", "third");
+
+        assertThat(api.command(0, "queue", "move", "source", "--to", "target", "--dry-run"))
+                .startsWith("3 would be moved");
+        api.refused(404, "POST", "/queues/source/move", "{'to': 'absent'}");
+        api.refused(400, "POST", "/queues/source/move", "{'to': 'source'}");
+        api.call(
+                api.user("mover", "read queue source"),
+                403,
+                "POST",
+                "/queues/source/move",
+                "{'to': 'target'}");
+        assertThat(api.command(0, "queue", "move", "source", "--to", "target", "-n", "2"))
+                .isEqualTo("moved 2\n");
+
+        assertThat(values("/queues/source")).containsExactly("third");
+        GetResponse moved = channel.basicGet("target", true);
+        assertThat(moved.getBody()).containsExactly(-1);
+        assertThat(moved.getProps()).isEqualTo(properties);
+        assertThat(moved.getEnvelope().getExchange()).isEqualTo("amq.direct");
+        assertThat(moved.getEnvelope().getRoutingKey()).isEqualTo("größe");
+        assertThat(values("/queues/target")).containsExactly("second");
+    }
+
+    @Test
+    void aPartOfAQueueIsPurgedAndOnlyForceDeletesTheRest() throws Exception {
+        api.command(0, "queue", "create", "partial");
+        publish("partial", "1", "2", "3");
+
+        api.refused(400, "POST", "/queues/partial/discard", "{}");
+        assertThat(api.command(0, "queue", "purge", "partial", "--dry-run"))
+                .startsWith("3 would be purged");
+        assertThat(api.command(0, "queue", "purge", "partial", "--before", "1h"))
+                .isEqualTo("purged 0\n");
+        assertThat(api.command(0, "queue", "purge", "partial", "-n", "2")).isEqualTo("purged 2\n");
+        assertThat(values("/queues/partial")).containsExactly("3");
+
+        assertThat(api.command(1, "queue", "delete", "partial")).contains("has 1 messages");
+        api.command(0, "queue", "delete", "partial", "--force");
+        api.refused(404, "GET", "/queues/partial", "");
+    }
+
+    @Test
+    void aPolicyIsChangedInPlaceAndOnlyForceLowersALimit() {
+        String set = "exchange set-policy limits ";
+        api.command(1, (set + "--set max-length=5").split(" "));
+        api.command(
+                0,
+                (set + "--pattern ^limited --set max-length=5 --set dead-letter-exchange=7 --force")
+                        .split(" "));
+
+        api.command(0, (set + "--set max-length=50").split(" "));
+        assertThat(api.command(1, (set + "--set max-length=6").split(" ")))
+                .contains("can lose messages");
+
+        assertThat(api.get("/topology/policies").at("/objects/0/definition").toString())
+                .isEqualTo("{\"dead-letter-exchange\":\"7\",\"max-length\":50}");
+    }
+
     private static Map<String, Object> dyingInto(String queue) {
         return Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", queue);
     }

@@ -101,6 +101,34 @@ class SessionBacklogTest {
         }
     }
 
+    @Test
+    void sessionsAreSortedByBacklog(@TempDir Path data) throws Exception {
+        try (var api = new LiveApi(data)) {
+            for (String id : List.of("a", "b", "c")) {
+                Mqtt5BlockingClient device = api.mqtt(id).buildBlocking();
+                device.connectWith().noSessionExpiry().send();
+                subscribe(device, "plant/" + id);
+                device.disconnect();
+                api.await("/sessions/" + id, it -> !it.path("connected").asBoolean());
+            }
+            Mqtt5BlockingClient publisher = api.mqtt("publisher").buildBlocking();
+            publisher.connect();
+            for (String id : List.of("b", "c", "b")) {
+                publish(publisher, "plant/" + id, MqttQos.AT_LEAST_ONCE, "x");
+            }
+            publisher.disconnect();
+
+            assertThat(api.command(0, "session", "list", "--by-backlog"))
+                    .containsPattern("\nb .*\nc .*\na ");
+            String next = api.get("/sessions?sort=backlog&limit=1").path("next").asText();
+            assertThat(
+                            api.get("/sessions?sort=backlog&after=" + next)
+                                    .at("/sessions/0/clientId")
+                                    .asText())
+                    .isEqualTo("c");
+        }
+    }
+
     private static void subscribe(Mqtt5BlockingClient client, String filter) {
         client.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
     }

@@ -52,6 +52,8 @@ class ConnectorPoolTest {
     @TempDir private Path folder;
     @AutoClose private PostgresServer postgres;
     @AutoClose private ClusterProcesses cluster;
+    @AutoClose private AutoCloseable receiver = () -> {};
+    private final List<Integer> received = new CopyOnWriteArrayList<>();
     private PooledConnectors pool;
     private int produced;
 
@@ -176,7 +178,7 @@ class ConnectorPoolTest {
     @Test
     void aNodeGetsOnlyWhatItCanRunAndANewOneMovesNothingElse() throws Exception {
         for (int id = 0; id < cluster.size(); id++) {
-            writeSecret(id);
+            writeSecret(id, "secret");
         }
         int first = addNode();
         createSink(
@@ -187,7 +189,7 @@ class ConnectorPoolTest {
         pool.awaitStatus("sink", "node " + pool.idOf(first) + " cannot run it");
         assertThat(pool.status("sink").path("lastError").asText()).contains("connection.password");
 
-        writeSecret(first);
+        writeSecret(first, "secret");
         assertNewRowsArriveOnce();
         pool.run("publish", "orders", "not JSON");
         pool.awaitStatus("sink", "\"rejected\":1");
@@ -218,80 +220,85 @@ class ConnectorPoolTest {
                 "hook", "differs from the active node's in plugins.connector-http.deniedAddresses");
     }
 
-    @Test
-    void aTaskAbandonsItsBatchWhenItsNodeLosesTheActiveNode() throws Exception {
-        List<Integer> received = new CopyOnWriteArrayList<>();
-        HttpServer receiver = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        receiver.createContext(
+    /** Creates the connector {@code hook}, whose receiver takes 20 ms for each number. */
+    private void createWebhook(String setting) throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        receiver = () -> server.stop(0);
+        server.createContext(
                 "/",
                 exchange -> {
                     try (exchange) {
-                        received.add(
-                                Integer.valueOf(
-                                        new String(
-                                                exchange.getRequestBody().readAllBytes(), UTF_8)));
+                        String number = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                        boolean allowed =
+                                "secret"
+                                        .equals(
+                                                exchange.getRequestHeaders()
+                                                        .getFirst("Authorization"));
+                        if (allowed) {
+                            received.add(Integer.valueOf(number));
+                        }
                         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-                        exchange.sendResponseHeaders(204, -1);
+                        exchange.sendResponseHeaders(allowed ? 204 : 404, -1);
                     }
                 });
-        receiver.start();
-        try (AutoCloseable _ = () -> receiver.stop(0)) {
-            int first = addNode();
-            cluster.await("the pool", () -> pool.run("connector", "pool").contains("1000"));
-            try (var producer = producer()) {
-                producer.initTransactions();
-                producer.beginTransaction();
-                for (int i = 0; i < 400; i++) {
-                    var _ =
-                            producer.send(
-                                    new ProducerRecord<>("orders", 0, null, Integer.toString(i)));
-                }
-                producer.commitTransaction();
-            }
-            addNode();
-            cluster.await("the pool", () -> pool.run("connector", "pool").contains("1001"));
-            pool.create(
-                    "hook",
-                    "connector-http",
-                    "orders",
-                    "url=http://127.0.0.1:" + receiver.getAddress().getPort());
-            cluster.await("the first requests", () -> received.size() > 10);
-            assertThat(pool.nodes("hook")).containsExactly(pool.idOf(first));
-
-            cluster.suspend(first);
-            cluster.await("the successor's requests", () -> received.contains(399));
-            int before = received.size();
-            cluster.resume(first);
-            cluster.await(
-                    "the end of the old task",
-                    () -> cluster.node(first).log().contains("Connector hook was interrupted"));
-
-            assertThat(received.size() - before).as("requests of the old task").isLessThan(20);
-        }
+        server.start();
+        pool.create(
+                "hook",
+                "connector-http",
+                "orders",
+                "url=http://127.0.0.1:" + server.getAddress().getPort(),
+                setting);
     }
 
     @Test
-    void aQueryThatFailsOnANewNodeMovesBack() throws Exception {
+    void aTaskAbandonsItsBatchWhenItsNodeLosesTheActiveNode() throws Exception {
+        try (var producer = producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int i = 0; i < 400; i++) {
+                var _ = producer.send(new ProducerRecord<>("orders", 0, null, Integer.toString(i)));
+            }
+            producer.commitTransaction();
+        }
         int first = addNode();
-        String text = "{\"text\": \"" + "x".repeat(1_000) + "\"}";
-        produceKeys(30_000, text);
-        pool.create(
-                "a",
-                "connector-sql",
-                "orders",
-                "output.topic=changes",
-                "sql=SELECT key FROM input WHERE changed(payload.text)");
-        pool.create("b", "connector-copy", "changes", "output.topic=copies");
-        pool.awaitStatus("a", "\"emitted_records\":30000");
-        int small = cluster.addBrokerNode();
-        pool.dedicate(small);
-        cluster.node(small).under("env", "MORTISE_JAVA_OPTS=-Xmx80m");
+        cluster.await("the pool", () -> pool.run("connector", "pool").contains("1000"));
+        addNode();
+        cluster.await("the pool", () -> pool.run("connector", "pool").contains("1001"));
+        createWebhook("header.Authorization=secret");
+        cluster.await("the first requests", () -> received.size() > 10);
+        assertThat(pool.nodes("hook")).containsExactly(pool.idOf(first));
 
+        cluster.suspend(first);
+        cluster.await("the successor's requests", () -> received.contains(399));
+        int before = received.size();
+        cluster.resume(first);
+        cluster.await(
+                "the end of the old task",
+                () -> cluster.node(first).log().contains("Connector hook was interrupted"));
+
+        assertThat(received.size() - before).as("requests of the old task").isLessThan(20);
+    }
+
+    @Test
+    void aConnectorThatFailsOnANewNodeMovesBack() throws Exception {
+        int first = addNode();
+        for (int index = 0; index <= first; index++) {
+            writeSecret(index, "secret");
+        }
+        createWebhook("header.Authorization=${file:password}");
+        pool.create("other", "connector-copy", "orders", "output.topic=copies");
+        awaitNodes("other", List.of(pool.idOf(first))::equals);
+        int second = cluster.addBrokerNode();
+        pool.dedicate(second);
+        writeSecret(second, "outdated");
         cluster.start();
+        awaitNodes("hook", it -> it.equals(List.of(pool.idOf(second))));
 
-        awaitNodes("b", it -> it.equals(List.of(pool.idOf(small))));
-        assertThat(cluster.node(small).log()).contains("Connector a is FAILED: no memory");
-        awaitNodes("a", List.of(pool.idOf(first))::equals);
+        pool.run("publish", "orders", "7");
+
+        cluster.await("the request", () -> received.contains(7));
+        awaitNodes("other", List.of(pool.idOf(second))::equals);
+        assertThat(pool.nodes("hook")).containsExactly(pool.idOf(first));
     }
 
     @Test
@@ -369,9 +376,9 @@ class ConnectorPoolTest {
         }
     }
 
-    private void writeSecret(int index) throws IOException {
+    private void writeSecret(int index, String text) throws IOException {
         Path secrets = cluster.node(index).data().resolveSibling("conf/secrets");
-        Files.writeString(Files.createDirectories(secrets).resolve("password"), "secret");
+        Files.writeString(Files.createDirectories(secrets).resolve("password"), text);
     }
 
     /** Prints the active node's CPU for each record of a backlog, without and with a pool. */

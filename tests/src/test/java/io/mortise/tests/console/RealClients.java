@@ -19,6 +19,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
@@ -65,7 +66,12 @@ final class RealClients implements AutoCloseable {
     }
 
     KafkaConsumer<String, String> consumer(String group) {
-        Map<String, Object> settings =
+        return consumer(group, Map.of());
+    }
+
+    KafkaConsumer<String, String> consumer(String group, Map<String, Object> moreSettings) {
+        Map<String, Object> settings = new HashMap<>(moreSettings);
+        settings.putAll(
                 Map.of(
                         "bootstrap.servers",
                         broker.bootstrap(),
@@ -74,7 +80,7 @@ final class RealClients implements AutoCloseable {
                         "group.id",
                         group,
                         "auto.offset.reset",
-                        "earliest");
+                        "earliest"));
         return kept(
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer()));
     }

@@ -37,6 +37,8 @@ enum Scope {
                     GET,PUT /topology/{kind}; POST /topology/{kind}/validate
                     POST /topology/{kind}/delete; POST /tenants/validate
                     GET /queues/{name}/consumers; POST /exchanges/{name}/publish
+                    POST /groups/{name}/create; POST /groups/{name}/delete-offsets; GET /attention
+                    POST /queues/{name}/move; POST /queues/{name}/discard
                     """,
                     """
                     GET /client-events; GET /bans; PUT,DELETE /bans/{type}/{name}; GET,POST /traces

@@ -277,6 +277,10 @@ class TenantAdministratorTest {
             case "POST /exchanges/{name}/publish" -> "{'value': 'own'}";
             case "POST /sessions/delete" -> "{'pattern': '*', 'includeConnected': true}";
             case "POST /groups/{name}/reset" -> "{'to': 'earliest'}";
+            case "POST /groups/{name}/create" -> "{'to': 'earliest', 'topic': '" + NAME + "'}";
+            case "POST /groups/{name}/delete-offsets" -> "{'topic': '" + NAME + "'}";
+            case "POST /queues/{name}/move" -> "{'to': 'own'}";
+            case "POST /queues/{name}/discard" -> "{'limit': 1}";
             case "POST /login" ->
                     "{'user': '%s', 'password': '%s'}".formatted(ann.name(), ann.secret());
             case "PUT /users/{name}" -> "{'generate': true, 'role': 'administrator'}";

@@ -40,7 +40,16 @@ public record AdministeredQueue(
      */
     public static AdministeredQueue of(
             AdminCall call, Operation operation, QueueRegistry queues, RunningProtocols protocols) {
-        String name = call.variable("name");
+        return named(call, call.variable("name"), operation, queues, protocols);
+    }
+
+    /** Like {@link #of}, for a queue that the request names elsewhere. */
+    public static AdministeredQueue named(
+            AdminCall call,
+            String name,
+            Operation operation,
+            QueueRegistry queues,
+            RunningProtocols protocols) {
         NamedQueue queue = isInternal(name) ? null : queues.find(call.tenant(), name);
         if (queue == null) {
             call.require(operation, ResourceType.QUEUE, name);

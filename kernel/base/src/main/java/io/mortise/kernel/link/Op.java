@@ -91,7 +91,10 @@ public enum Op {
     TASK(59, 21),
 
     // The trial of a plugin on a broker node.
-    STAGE_PLUGIN(60, 21);
+    STAGE_PLUGIN(60, 21),
+
+    // The publishes that a broker node has refused.
+    REFUSED_PUBLISHES(61, 21);
 
     /** The feature level of the first release with broker nodes. */
     static final int FIRST_LEVEL = 7;

@@ -21,6 +21,9 @@ public enum Signal implements Request {
     /** Asks a broker node for the traffic of its clients since the last such request. */
     TRAFFIC(Op.TRAFFIC),
 
+    /** Asks a broker node for the publishes that it has refused since the last such request. */
+    REFUSED_PUBLISHES(Op.REFUSED_PUBLISHES),
+
     /** Asks a journal node whether it takes packs. */
     JOURNAL_STATE(Op.JOURNAL_STATE);
 

@@ -4,6 +4,7 @@ package io.mortise.kernel.traffic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Topic;
@@ -122,6 +123,11 @@ public final class ConnectionMeter implements TrafficMeter {
         if (messages > 0) {
             loop.run(() -> flow(topic).addOut(messages, bytes));
         }
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        loop.run(() -> loop.refused(tenant, refusal));
     }
 
     private Flow flow(Topic topic) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.traffic;
 
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.netty.util.concurrent.EventExecutor;
@@ -36,6 +37,11 @@ public final class LoopTraffic implements Registration {
 
     String pluginId() {
         return pluginId;
+    }
+
+    /** Thread-safe. */
+    void refused(TenantId tenant, Refusal refusal) {
+        recorder.refusals().add(tenant, pluginId, refusal);
     }
 
     Flow flow(ConnectionMeter meter, TenantId tenant, byte[] address) {

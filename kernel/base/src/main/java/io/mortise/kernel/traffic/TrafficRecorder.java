@@ -3,11 +3,11 @@
 package io.mortise.kernel.traffic;
 
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.traffic.TrafficReport.ClientUse;
 import io.mortise.kernel.traffic.TrafficReport.TopicUse;
 import io.mortise.spi.runtime.Clock;
+import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,7 @@ public final class TrafficRecorder {
 
     private final Clock clock;
     private final Set<LoopTraffic> loops = ConcurrentHashMap.newKeySet();
+    private final RefusedPublishes refusals = new RefusedPublishes();
     private volatile Supplier<List<NodeStream>> brokerNodes = List::of;
 
     // Guarded by this.
@@ -83,18 +84,34 @@ public final class TrafficRecorder {
                 reply ->
                         background.execute(
                                 () -> reply.send(collectLocal().limitedTo(MAX_REPORTED))));
+        stream.on(Signal.REFUSED_PUBLISHES, reply -> reply.send(refusals.take()));
     }
 
     /** Ends the interval on all nodes, and returns the reports that arrive in time. Blocks. */
     public List<TrafficReport> collect() {
-        var requests =
-                brokerNodes.get().stream()
-                        .filter(it -> it.supports(Op.TRAFFIC))
-                        .map(it -> it.call(Signal.TRAFFIC))
-                        .toList();
+        List<CompletableFuture<ByteBuf>> requests = ask(Signal.TRAFFIC);
         List<TrafficReport> reports = new ArrayList<>(List.of(collectLocal()));
         await(requests).forEach(body -> reports.add(TrafficReport.read(body)));
         return reports;
+    }
+
+    /** Like {@link #collect}, for the publishes that were refused. */
+    public List<RefusalReport.Refused> collectRefusals() {
+        List<RefusalReport.Refused> all = new ArrayList<>(refusals.take().refused());
+        await(ask(Signal.REFUSED_PUBLISHES))
+                .forEach(body -> all.addAll(RefusalReport.read(body).refused()));
+        return all;
+    }
+
+    private List<CompletableFuture<ByteBuf>> ask(Signal signal) {
+        return brokerNodes.get().stream()
+                .filter(it -> it.supports(signal.op()))
+                .map(it -> it.call(signal))
+                .toList();
+    }
+
+    RefusedPublishes refusals() {
+        return refusals;
     }
 
     private TrafficReport collectLocal() {

@@ -552,6 +552,21 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     /**
+     * Recent counts of a queue.
+     *
+     * @param repeatedDeliveries the deliveries of messages that had been returned five times or
+     *     more. It may overflow
+     */
+    public record Estimates(long ready, long inFlight, int repeatedDeliveries) {}
+
+    /** Returns recent counts without waiting. */
+    public Estimates estimates() {
+        QueueState state = reader.state();
+        return new Estimates(
+                state.estimatedReady(), state.estimatedInFlight(), state.repeatedDeliveries());
+    }
+
+    /**
      * Returns the numbers of messages that have entered and left the queue since the last call,
      * without waiting. Must not be called concurrently.
      */

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -49,6 +49,9 @@ public final class GroupMetrics implements AutoCloseable {
     private static final long TICK_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
 
+    /** A group, with the name of its protocol. */
+    public record PolledGroup(String protocol, TenantId tenant, Group group) {}
+
     private record Name(String tenant, String group) {}
 
     private record State(Name name, long lag, long members) {
@@ -61,10 +64,10 @@ public final class GroupMetrics implements AutoCloseable {
             Comparator.comparingLong(State::lag).reversed().thenComparing(it -> it.name().group());
 
     private final BrokerMetrics metrics;
-    private final Supplier<List<ConsumerGroups>> protocols;
+    private final Supplier<Map<String, ConsumerGroups>> protocols;
     private final Supplier<Collection<TenantId>> tenants;
     private final Topics topics;
-    private final Consumer<List<ReaderProgress>> observer;
+    private final BiConsumer<List<PolledGroup>, List<ReaderProgress>> observer;
     private final Registration ticks;
     private volatile Map<Name, State> named = Map.of();
     private volatile int groups;
@@ -78,16 +81,16 @@ public final class GroupMetrics implements AutoCloseable {
     /**
      * Starts polling, which continues until this object is closed.
      *
-     * @param protocols supplies the running protocols that have consumer groups
-     * @param observer receives the positions of all groups after each poll
+     * @param protocols supplies the running protocols that have consumer groups, by name
+     * @param observer receives all groups and their positions after each poll
      */
     public GroupMetrics(
             BrokerMetrics metrics,
             Scheduler scheduler,
-            Supplier<List<ConsumerGroups>> protocols,
+            Supplier<Map<String, ConsumerGroups>> protocols,
             Supplier<Collection<TenantId>> tenants,
             Topics topics,
-            Consumer<List<ReaderProgress>> observer) {
+            BiConsumer<List<PolledGroup>, List<ReaderProgress>> observer) {
         this.observer = observer;
         this.metrics = metrics;
         this.protocols = protocols;
@@ -109,13 +112,17 @@ public final class GroupMetrics implements AutoCloseable {
         try {
             List<State> all = new ArrayList<>();
             List<ReaderProgress> positions = new ArrayList<>();
-            for (ConsumerGroups protocol : protocols.get()) {
+            List<PolledGroup> polled = new ArrayList<>();
+            for (Map.Entry<String, ConsumerGroups> protocol : protocols.get().entrySet()) {
                 for (TenantId tenant : tenants.get()) {
-                    ask(protocol, tenant, all, positions);
+                    for (Group group : ask(protocol.getValue(), tenant)) {
+                        polled.add(new PolledGroup(protocol.getKey(), tenant, group));
+                        all.add(measure(tenant, group, positions));
+                    }
                 }
             }
             show(all);
-            observer.accept(positions);
+            observer.accept(polled, positions);
         } catch (TimeoutException slow) {
             LOG.debug(
                     "The query for consumer groups timed out; their metrics keep the previous"
@@ -127,31 +134,33 @@ public final class GroupMetrics implements AutoCloseable {
         ticksToSkip = groups / GROUPS_PER_TICK;
     }
 
-    private void ask(
-            ConsumerGroups protocol,
-            TenantId tenant,
-            List<State> all,
-            List<ReaderProgress> positions)
+    private List<Group> ask(ConsumerGroups protocol, TenantId tenant)
             throws InterruptedException, TimeoutException {
         Collection<String> names = answer(protocol.groupNames(tenant));
+        List<Group> found = new ArrayList<>();
         for (String name : names == null ? List.<String>of() : names) {
             Group group = closed ? null : answer(protocol.group(tenant, name));
             if (group != null) {
-                long behind = 0;
-                for (Position it : group.positions()) {
-                    long lagOfPartition = lag(tenant, it);
-                    behind += lagOfPartition;
-                    positions.add(
-                            new ReaderProgress(
-                                    tenant,
-                                    name,
-                                    it.topic(),
-                                    it.offset() + it.confirmedBeyond(),
-                                    lagOfPartition));
-                }
-                all.add(new State(new Name(tenant.name(), name), behind, group.members().size()));
+                found.add(group);
             }
         }
+        return found;
+    }
+
+    private State measure(TenantId tenant, Group group, List<ReaderProgress> positions) {
+        long behind = 0;
+        for (Position it : group.positions()) {
+            long lagOfPartition = lag(tenant, it);
+            behind += lagOfPartition;
+            positions.add(
+                    new ReaderProgress(
+                            tenant,
+                            group.name(),
+                            it.topic(),
+                            it.offset() + it.confirmedBeyond(),
+                            lagOfPartition));
+        }
+        return new State(new Name(tenant.name(), group.name()), behind, group.members().size());
     }
 
     /**

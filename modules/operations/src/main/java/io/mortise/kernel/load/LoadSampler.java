@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -50,8 +51,12 @@ public final class LoadSampler implements Registration {
             Supplier<List<ReaderProgress>> connectors,
             TrafficRecorder traffic) {}
 
+    /** A queue that has messages, and those that have entered and left it since the last sample. */
+    public record QueueSample(NamedQueue queue, Volume volume) {}
+
     private final Load load;
     private final Sources sources;
+    private final Consumer<List<QueueSample>> queueObserver;
     private final Clock clock;
     private final Registration sampling;
 
@@ -60,7 +65,13 @@ public final class LoadSampler implements Registration {
     private long groupsSampledNanos;
     private boolean closed;
 
-    public LoadSampler(Load load, Sources sources, Clock clock, Scheduler scheduler) {
+    public LoadSampler(
+            Load load,
+            Sources sources,
+            Consumer<List<QueueSample>> queueObserver,
+            Clock clock,
+            Scheduler scheduler) {
+        this.queueObserver = queueObserver;
         this.load = load;
         this.sources = sources;
         this.clock = clock;
@@ -178,6 +189,7 @@ public final class LoadSampler implements Registration {
     private void sampleQueues(double seconds) {
         Map<Key, Use> uses = new HashMap<>();
         Map<Key, Long> backlogs = new HashMap<>();
+        List<QueueSample> samples = new ArrayList<>();
         for (NamedQueue queue : sources.queues().get()) {
             var key = new Key(queue.spec().tenant().name(), queue.spec().name());
             Volume volume = queue.takeVolume();
@@ -186,7 +198,11 @@ public final class LoadSampler implements Registration {
             if (backlog > 0 || !volume.equals(Volume.ZERO)) {
                 uses.put(key, new Use(key.name(), volume));
             }
+            if (backlog > 0) {
+                samples.add(new QueueSample(queue, volume));
+            }
         }
+        queueObserver.accept(samples);
         load.queues()
                 .update(
                         clock.wallMillis(),

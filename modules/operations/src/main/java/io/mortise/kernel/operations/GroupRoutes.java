@@ -9,6 +9,7 @@ import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicFigures;
+import io.mortise.kernel.attention.StuckGroups;
 import io.mortise.kernel.load.Load;
 import io.mortise.kernel.traffic.Rates;
 import io.mortise.spi.Reason;
@@ -31,10 +32,12 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,16 +49,23 @@ final class GroupRoutes {
     private final RunningProtocols protocols;
     private final Topics topics;
     private final Load load;
+    private final StuckGroups stuck;
 
-    private GroupRoutes(RunningProtocols protocols, Topics topics, Load load) {
+    private GroupRoutes(RunningProtocols protocols, Topics topics, Load load, StuckGroups stuck) {
         this.load = load;
+        this.stuck = stuck;
         this.protocols = protocols;
         this.topics = topics;
     }
 
     /** Adds the routes. */
-    static void add(AdminRouter router, RunningProtocols protocols, Topics topics, Load load) {
-        var routes = new GroupRoutes(protocols, topics, load);
+    static void add(
+            AdminRouter router,
+            RunningProtocols protocols,
+            Topics topics,
+            Load load,
+            StuckGroups stuck) {
+        var routes = new GroupRoutes(protocols, topics, load, stuck);
         router.route("GET", "/groups", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "GET",
@@ -73,6 +83,16 @@ final class GroupRoutes {
                 "/groups/{name}/reset",
                 Right.to(Operation.READ, ResourceType.GROUP),
                 routes::reset);
+        router.route(
+                "POST",
+                "/groups/{name}/create",
+                Right.to(Operation.READ, ResourceType.GROUP),
+                routes::create);
+        router.route(
+                "POST",
+                "/groups/{name}/delete-offsets",
+                Right.to(Operation.DELETE, ResourceType.GROUP),
+                routes::deleteOffsets);
         router.route(
                 "DELETE",
                 "/groups/{name}",
@@ -214,16 +234,72 @@ final class GroupRoutes {
         Found found = existing(call);
         List<GroupReset.Move> moves = reset.moves(found.group());
         if (!reset.isPreview()) {
-            List<Position> positions =
-                    moves.stream()
-                            .map(it -> new Position(it.topic(), it.partition(), it.to()))
-                            .toList();
             found.changes()
-                    .moveGroup(call.tenant(), found.group().name(), positions)
+                    .moveGroup(call.tenant(), found.group().name(), positions(moves))
                     .toCompletableFuture()
                     .join();
         }
         return Map.of("positions", moves);
+    }
+
+    private static List<Position> positions(List<GroupReset.Move> moves) {
+        return moves.stream().map(it -> new Position(it.topic(), it.partition(), it.to())).toList();
+    }
+
+    private Object create(AdminCall call) {
+        String wanted = call.query("protocol").text("protocol");
+        String protocol = wanted.isEmpty() ? "kafka" : wanted.toLowerCase(Locale.ROOT);
+        GroupReset start = GroupReset.of(call, topics);
+        String name = call.variable("name");
+        ConsumerGroups owner = protocols.with(ConsumerGroups.class).get(protocol);
+        if (owner == null) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    "no running protocol '" + protocol + "' has consumer groups");
+        } else if (new Named(protocol, owner, name).read(call.tenant()) != null) {
+            throw new RefusedException(
+                    Reason.RESOURCE_EXISTS,
+                    "group '" + name + "' exists already: reset its offsets instead");
+        }
+        var absent = new Found(protocol, owner, new Group(name, "", List.of(), List.of()));
+        List<GroupReset.Move> moves = start.moves(absent.group());
+        if (!start.isPreview()) {
+            absent.changes()
+                    .createGroup(call.tenant(), name, positions(moves))
+                    .toCompletableFuture()
+                    .join();
+        }
+        return Map.of("positions", moves);
+    }
+
+    private Object deleteOffsets(AdminCall call) {
+        call.query("protocol");
+        AdminCall.Body body = call.body("topic", "preview");
+        String topic = body.text("topic");
+        call.require(Operation.READ, ResourceType.TOPIC, topic);
+        Found found = existing(call);
+        List<Position> positions =
+                found.group().positions().stream().filter(it -> it.topic().equals(topic)).toList();
+        if (positions.isEmpty()) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    "group '%s' has no offsets in topic '%s'"
+                            .formatted(found.group().name(), topic));
+        }
+        long lag =
+                positions.stream()
+                        .mapToLong(
+                                it ->
+                                        TopicFigures.lag(
+                                                it, TopicFigures.end(topics, call.tenant(), it)))
+                        .sum();
+        if (!body.flag("preview")) {
+            found.changes()
+                    .deletePositions(call.tenant(), found.group().name(), topic)
+                    .toCompletableFuture()
+                    .join();
+        }
+        return Map.of("partitions", positions.size(), "lag", lag);
     }
 
     private @Nullable Object delete(AdminCall call) {
@@ -239,6 +315,14 @@ final class GroupRoutes {
         TenantId tenant = call.tenant();
         long lag = 0;
         List<Object> positions = new ArrayList<>();
+        Set<Assignment> stalled =
+                stuck.of(protocol, tenant, group.name()).stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE, ResourceType.TOPIC, it.topic()))
+                        .map(it -> new Assignment(it.topic(), it.partition()))
+                        .collect(Collectors.toSet());
         for (Position position : visiblePositions(call, group).toList()) {
             long end = TopicFigures.end(topics, tenant, position);
             long behind = TopicFigures.lag(position, end);
@@ -249,6 +333,9 @@ final class GroupRoutes {
             each.put("offset", position.offset());
             each.put("end", end);
             each.put("lag", behind);
+            each.put(
+                    "stalled",
+                    stalled.contains(new Assignment(position.topic(), position.partition())));
             positions.add(each);
         }
         Map<String, Object> row = new LinkedHashMap<>();
@@ -261,6 +348,7 @@ final class GroupRoutes {
                         ? group.members().stream().map(it -> visible(call, it)).toList()
                         : group.members().size());
         row.put("lag", lag);
+        row.put("stalled", !stalled.isEmpty());
         row.put("rates", rates(call, group));
         if (whole) {
             row.put("positions", positions);

@@ -48,7 +48,7 @@ final class QueuePreview {
         this.valueBytes = (int) query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
     }
 
-    private static Predicate<StoredMessage> readable(AdminCall call, AdministeredQueue queue) {
+    static Predicate<StoredMessage> readable(AdminCall call, AdministeredQueue queue) {
         ProtocolQueues protocol = queue.protocol();
         if (protocol != null) {
             return protocol.readableBy(

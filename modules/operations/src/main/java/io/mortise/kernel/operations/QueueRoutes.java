@@ -10,13 +10,12 @@ import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicFigures;
+import io.mortise.kernel.attention.QueueTrends;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.load.Load;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.traffic.Rates;
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -31,33 +30,26 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * {@code /queues}: lists queues with their messages and consumers, replays dead letters, and purges
- * queues.
- */
+/** {@code /queues}: lists queues with their messages and consumers. */
 final class QueueRoutes {
     private final QueueRegistry queues;
     private final Topics topics;
     private final MessageBrowser browser;
     private final RunningProtocols protocols;
     private final Load load;
-
-    /**
-     * The queues being replayed. Two concurrent replays of a queue would send every message twice.
-     */
-    private final Set<NamedQueue> replaying = ConcurrentHashMap.newKeySet();
+    private final QueueTrends trends;
 
     private QueueRoutes(
             QueueRegistry queues,
             Topics topics,
             MessageBrowser browser,
             RunningProtocols protocols,
-            Load load) {
+            Load load,
+            QueueTrends trends) {
         this.load = load;
+        this.trends = trends;
         this.queues = queues;
         this.topics = topics;
         this.browser = browser;
@@ -71,8 +63,9 @@ final class QueueRoutes {
             Topics topics,
             MessageBrowser browser,
             RunningProtocols protocols,
-            Load load) {
-        var routes = new QueueRoutes(queues, topics, browser, protocols, load);
+            Load load,
+            QueueTrends trends) {
+        var routes = new QueueRoutes(queues, topics, browser, protocols, load, trends);
         Right judged = Right.CHECKED_BY_HANDLER;
         router.route("GET", "/queues", judged, routes::list);
         router.route("GET", "/queues/{name}", judged, routes::details);
@@ -80,8 +73,6 @@ final class QueueRoutes {
         router.route("GET", "/queues/{name}/history", judged, routes::history);
         router.route(
                 "GET", "/queues/{name}/consumers", Right.toDescribeTenant(), routes::consumers);
-        router.route("POST", "/queues/{name}/replay", judged, routes::replay);
-        router.route("POST", "/queues/{name}/purge", judged, routes::purge);
     }
 
     /** Returns the queues of all tenants that these routes show. */
@@ -163,41 +154,6 @@ final class QueueRoutes {
                 new QueuePreview(call, queue(call, Operation.DESCRIBE), browser).rows());
     }
 
-    private Object replay(AdminCall call) {
-        AdministeredQueue source = queue(call, Operation.READ);
-        if (source.isShared()) {
-            throw AdminCall.invalid("a shared subscription has no dead letters to replay");
-        }
-        long limit = call.optionalBody("limit").number("limit", Long.MAX_VALUE);
-        if (limit < 1) {
-            throw AdminCall.invalid("'limit' must be 1 or more; omit it to replay all messages");
-        }
-        if (!replaying.add(source.queue())) {
-            throw new RefusedException(
-                    Reason.IN_USE,
-                    "queue '" + call.variable("name") + "' is being replayed already");
-        }
-        try {
-            return new DeadLetterReplay(call, source, browser).run(limit);
-        } finally {
-            replaying.remove(source.queue());
-        }
-    }
-
-    /**
-     * Purges a queue. Requires only the right to read, as in AMQP, because a consumer could remove
-     * all messages too.
-     */
-    private Object purge(AdminCall call) {
-        AdministeredQueue found = queue(call, Operation.READ);
-        if (found.isShared()) {
-            Right.toEndClients().check(call); // The messages belong to the sessions in the group.
-        }
-        NamedQueue queue = found.queue();
-        call.optionalBody();
-        return Map.of("purged", queue.purge(Runnable::run).toCompletableFuture().join());
-    }
-
     private Object list(AdminCall call) {
         AdminCall.Query query = call.query("limit", "after", "search", "sort");
         Page<NamedQueue> page = Page.of(query);
@@ -242,6 +198,7 @@ final class QueueRoutes {
         row.put("consumers", counts.consumers());
         row.put("oldest", counts.oldestMillis());
         row.put("rates", rates(queue));
+        row.put("stalled", trends.isStuck(tenant, queue.spec().name()));
         return row;
     }
 

@@ -27,6 +27,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -60,16 +61,33 @@ final class SessionRoutes {
     }
 
     private Object list(AdminCall call) {
-        Page<String> page = Page.of(call);
+        AdminCall.Query query = call.query("limit", "after", "search", "sort");
+        boolean byBacklog = query.text("sort").equals("backlog");
+        if (!byBacklog && !query.text("sort").isEmpty() && !query.text("sort").equals("name")) {
+            throw AdminCall.invalid("'sort' must be name or backlog");
+        }
+        Page<String> page = Page.of(query);
         Set<String> holders = claimHolders(sessions, call, page);
+        var ranking = new SessionRanking(sessions, call.tenant());
         sessions.eachClientId(
                 call.tenant(),
                 id -> {
-                    if (page.matches(id) || holders.contains(id)) {
+                    if (!page.matches(id) && !holders.contains(id)) {
+                        return;
+                    } else if (byBacklog) {
+                        ranking.add(id);
+                    } else {
                         page.offer(id, id);
                     }
                 });
-        Map<String, SessionState> states = sessions.findAll(call.tenant(), page.items());
+        Map<String, SessionState> ranked = ranking.count();
+        ranked.forEach(
+                (id, state) ->
+                        page.offer(
+                                HexFormat.of().toHexDigits(Long.MAX_VALUE - state.behind()) + id,
+                                id));
+        Map<String, SessionState> states =
+                byBacklog ? ranked : sessions.findAll(call.tenant(), page.items());
         return page.answer(
                 "sessions",
                 id -> {

@@ -10,6 +10,8 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SessionReaders;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.admin.TopicRoutes;
+import io.mortise.kernel.attention.QueueTrends;
+import io.mortise.kernel.attention.StuckGroups;
 import io.mortise.kernel.load.Load;
 import io.mortise.kernel.load.TopicTraffic;
 import io.mortise.kernel.topic.BrokerTopics;
@@ -44,20 +46,31 @@ final class TopicFlowRoutes {
             @Nullable String protocol,
             int consumers,
             @Nullable Long backlog,
-            double rate) {}
+            double rate,
+            boolean stalled) {}
 
     private final List<TopicReaders> readers;
     private final Load load;
+    private final StuckGroups groups;
+    private final QueueTrends queues;
 
-    private TopicFlowRoutes(List<TopicReaders> readers, Load load) {
+    private TopicFlowRoutes(
+            List<TopicReaders> readers, Load load, StuckGroups groups, QueueTrends queues) {
         this.readers = readers;
         this.load = load;
+        this.groups = groups;
+        this.queues = queues;
     }
 
     /** Adds the routes. */
     static void add(
-            AdminRouter router, BrokerTopics topics, List<TopicReaders> readers, Load load) {
-        var routes = new TopicFlowRoutes(readers, load);
+            AdminRouter router,
+            BrokerTopics topics,
+            List<TopicReaders> readers,
+            Load load,
+            StuckGroups groups,
+            QueueTrends queues) {
+        var routes = new TopicFlowRoutes(readers, load, groups, queues);
         router.route(
                 "GET",
                 "/topics/{name}/flow",
@@ -148,6 +161,19 @@ final class TopicFlowRoutes {
                 reader.protocol(),
                 reader.consumers(),
                 reader.backlog(),
-                rates.messagesOut());
+                rates.messagesOut(),
+                isStalled(topic, reader));
+    }
+
+    private boolean isStalled(Topic topic, TopicReaders.Reader reader) {
+        return switch (reader.kind()) {
+            case "group" ->
+                    groups
+                            .of(String.valueOf(reader.protocol()), topic.tenant(), reader.name())
+                            .stream()
+                            .anyMatch(it -> it.topic().equals(topic.name()));
+            case "queue" -> queues.isStuck(topic.tenant(), reader.name());
+            default -> false;
+        };
     }
 }

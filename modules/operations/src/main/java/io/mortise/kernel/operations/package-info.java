@@ -4,10 +4,11 @@
  * The routes that show and change messages, queues, sessions, clients and consumer groups, and
  * those of the statistics and the profiler. The module stores nothing.
  *
- * <p>Imports {@code admin}, {@code config}, {@code delivery.append}, {@code delivery.lookup},
- * {@code delivery.loop}, {@code delivery.message}, {@code held}, {@code listener}, {@code load},
- * {@code metadata}, {@code metrics}, {@code node}, {@code partition}, {@code profile}, {@code
- * queue}, {@code routing}, {@code runtime}, {@code session}, {@code topic}, {@code traffic}.
+ * <p>Imports {@code admin}, {@code attention}, {@code config}, {@code delivery.append}, {@code
+ * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code held}, {@code
+ * listener}, {@code load}, {@code metadata}, {@code metrics}, {@code node}, {@code partition},
+ * {@code profile}, {@code queue}, {@code routing}, {@code runtime}, {@code session}, {@code topic},
+ * {@code traffic}.
  *
  * <ul>
  *   <li>A user may do only what the rules allow ({@code AdminAccessTest}, {@code

@@ -407,6 +407,7 @@ paths:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, backlog]}, description: '`backlog` puts the largest first, and is refused if more than 10 000 sessions match'}
         - {$ref: '#/components/parameters/search'}
       responses:
         '200':
@@ -507,6 +508,36 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /attention:
+    get:
+      operationId: listAttention
+      tags: [broker]
+      summary: List what needs attention
+      description: The most urgent kind comes first, and at most 100 entries of each. An entry needs `describe` on its resource; alarms and refused publishers need it on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [entries]
+                properties:
+                  entries:
+                    type: array
+                    items:
+                      type: object
+                      required: [kind, name, cause, ageSeconds, remedy, link]
+                      properties:
+                        kind: {type: string, x-extensible-enum: [alarm, connector-failed, connector-retrying, publisher-refused, group-stuck, queue-stuck, messages-returning, queue-growing]}
+                        name: {type: string, description: The affected resource}
+                        cause: {type: string}
+                        ageSeconds: {type: integer, format: int64}
+                        remedy: {type: string}
+                        link: {type: string, description: 'The address of a page of the console, from its `#` on'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /groups:
     get:
       operationId: listGroups
@@ -579,6 +610,7 @@ paths:
                             offset: {type: integer, format: int64}
                             end: {type: integer, format: int64, description: 'The end offset, or -1 if the partition is unavailable'}
                             lag: {type: integer, format: int64}
+                            stalled: {type: boolean}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteGroup
@@ -609,20 +641,40 @@ paths:
       summary: Reset a consumer group's offsets
       description: Refused with 409 while the group has members, unless the request is a preview. A target outside the log is clamped to the log's start or end. Needs `read` on the group and the topics.
       parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/GroupTarget'}}}}
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/GroupMoves'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups/{name}/create:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: createGroup
+      tags: [groups]
+      summary: Create a consumer group at a position
+      description: The body must name a `topic`. The protocol is `kafka` by default. Refused with 409 if the group exists. Needs `read` on the group and the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/GroupTarget'}}}}
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/GroupMoves'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups/{name}/delete-offsets:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: deleteGroupOffsets
+      tags: [groups]
+      summary: Delete a consumer group's offsets in one topic
+      description: Refused with 409 while the group reads the topic, or for RocketMQ while it has members. Needs `delete` on the group and `read` on the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       requestBody:
         required: true
         content:
           application/json:
             schema:
               type: object
-              required: [to]
-              properties:
-                to: {type: string, enum: [earliest, latest, time, offset]}
-                timestamp: {type: [integer, 'null'], format: int64, description: 'The target for `time`, in milliseconds since the Unix epoch'}
-                offset: {type: [integer, 'null'], format: int64, description: The target for `offset`}
-                topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
-                partition: {type: [integer, 'null']}
-                preview: {type: boolean, description: Report the result without changing any offset}
+              required: [topic]
+              properties: {topic: {type: string}, preview: {type: boolean, description: Report the result without deleting}}
               additionalProperties: false
       responses:
         '200':
@@ -631,19 +683,8 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [positions]
-                properties:
-                  positions:
-                    type: array
-                    items:
-                      type: object
-                      required: [topic, partition, from, to, lag]
-                      properties:
-                        topic: {type: string}
-                        partition: {type: integer}
-                        from: {type: [integer, 'null'], format: int64, description: 'The previous offset, or null if the group had none'}
-                        to: {type: integer, format: int64}
-                        lag: {type: integer, format: int64, description: The lag after the reset}
+                required: [partitions, lag]
+                properties: {partitions: {type: integer}, lag: {type: integer, format: int64, description: The records that the group has not read in them}}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues:
@@ -804,6 +845,74 @@ paths:
                     type: object
                     additionalProperties: {type: integer, format: int64}
                     description: The number of skipped messages by reason
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/move:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: moveQueueMessages
+      tags: [queues]
+      summary: Move ready messages to another AMQP queue
+      description: A message is removed once its copy is durable. Needs `read` on this queue and `write` on the other.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: {type: string, description: The name of the other queue}
+                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, from the head of the queue'}
+                before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
+                preview: {type: boolean, description: Count the messages without changing anything}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [moved, skipped, skippedBecause]
+                properties:
+                  moved: {type: integer, format: int64}
+                  skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
+                  skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/discard:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: discardQueueMessages
+      tags: [queues]
+      summary: Discard some of the ready messages
+      description: Needs `limit` or `before` unless it is a preview, and the rights of a purge.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, from the head of the queue'}
+                before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
+                preview: {type: boolean, description: Count the messages without changing anything}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [discarded, skipped, skippedBecause]
+                properties:
+                  discarded: {type: integer, format: int64}
+                  skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
+                  skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues/{name}/purge:
@@ -1194,6 +1303,32 @@ components:
         behind: {type: integer, format: int64, description: The number of messages waiting for the session}
         behindExact: {type: boolean, description: False if `behind` is a lower bound}
         sharedBacklog: {type: integer, format: int64, description: The number of messages waiting for any member of the session's shared subscriptions}
+    GroupTarget:
+      type: object
+      required: [to]
+      properties:
+        to: {type: string, enum: [earliest, latest, time, offset]}
+        timestamp: {type: [integer, 'null'], format: int64, description: 'The target for `time`, in milliseconds since the Unix epoch'}
+        offset: {type: [integer, 'null'], format: int64, description: The target for `offset`}
+        topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
+        partition: {type: [integer, 'null']}
+        preview: {type: boolean, description: Report the result without changing any offset}
+      additionalProperties: false
+    GroupMoves:
+      type: object
+      required: [positions]
+      properties:
+        positions:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, from, to, lag]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              from: {type: [integer, 'null'], format: int64, description: 'The previous offset, or null if the group had none'}
+              to: {type: integer, format: int64}
+              lag: {type: integer, format: int64, description: The lag after the reset}
     Group:
       type: object
       required: [name, protocol, state, lag]
@@ -1203,6 +1338,7 @@ components:
         protocol: {type: string, description: kafka or rocketmq}
         state: {type: string, description: 'The protocol''s name for the state, such as Stable or Empty (Kafka), Online or Offline (RocketMQ)'}
         lag: {type: integer, format: int64, description: The total lag over the partitions in which the group has an offset}
+        stalled: {type: boolean, description: True if the group is stuck in some partition}
     Queue:
       type: object
       required: [name, durable, sharedSubscription, streamTopic, ready, unacknowledged, delayed, dead, consumers, oldest]
@@ -1217,6 +1353,7 @@ components:
         delayed: {type: integer, format: int64}
         dead: {type: integer, format: int64, description: The number of dead letters not yet published to the dead-letter exchange}
         consumers: {type: integer}
+        stalled: {type: boolean, description: True if its consumers hold messages and finish none}
         oldest:
           type: integer
           format: int64
@@ -1273,6 +1410,7 @@ components:
               consumers: {type: integer}
               backlog: {type: [integer, 'null'], format: int64}
               rate: {type: number, description: 'Finished messages per second; for a queue, those of all its topics'}
+              stalled: {type: boolean, description: True for a group that is stuck in this topic or a queue whose consumers finish nothing}
         readerCount: {type: integer}
     TopicConsumer:
       type: object

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,10 +60,10 @@ class GroupMetricsTest {
         return new GroupMetrics(
                 metrics,
                 scheduler,
-                () -> List.of(protocol),
+                () -> Map.of("kafka", protocol),
                 () -> List.of(TenantId.DEFAULT),
                 new MemoryTopics(),
-                _ -> {});
+                (_, _) -> {});
     }
 
     private List<String> lags() {

@@ -188,6 +188,11 @@ final class AmqpServer
     }
 
     @Override
+    public CompletionStage<Void> copy(TenantId tenant, StoredMessage message, String queue) {
+        return queues.copy(tenant, message, queue);
+    }
+
+    @Override
     public @Nullable String topicOfQueue(TenantId tenant, String queue) {
         return queues.topicOfQueue(tenant, queue);
     }

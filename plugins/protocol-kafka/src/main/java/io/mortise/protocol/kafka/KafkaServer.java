@@ -124,6 +124,17 @@ final class KafkaServer
     }
 
     @Override
+    public CompletionStage<Void> createGroup(
+            TenantId tenant, String name, List<Position> positions) {
+        return changes.create(tenant, name, positions);
+    }
+
+    @Override
+    public CompletionStage<Void> deletePositions(TenantId tenant, String name, String topic) {
+        return changes.deletePositions(tenant, name, topic);
+    }
+
+    @Override
     public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
         return changes.delete(tenant, name);
     }

@@ -391,6 +391,8 @@ final class NatsConnection extends OpenConnection
             Address address, @Nullable Address unansweredInbox, @Nullable Refusal refusal) {
         if (refusal == null) {
             loop.countPublish();
+        } else {
+            connection().meter().refused(refusal);
         }
         answer(refusal == null ? null : NatsError.ofPublish(address, refusal));
         if (refusal == null && unansweredInbox != null) {

@@ -124,6 +124,17 @@ final class RocketMqServer
     }
 
     @Override
+    public CompletionStage<Void> createGroup(
+            TenantId tenant, String name, List<Position> positions) {
+        return groups.createGroup(tenant, name, positions);
+    }
+
+    @Override
+    public CompletionStage<Void> deletePositions(TenantId tenant, String name, String topic) {
+        return groups.deletePositions(tenant, name, topic);
+    }
+
+    @Override
     public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
         return groups.deleteGroup(tenant, name);
     }

@@ -569,8 +569,9 @@ public final class AttachedConsumer extends Attachment
         }
         RecordCopy copy = record.copy();
         source.addTo(deliveryBatch, copy, offset);
-        if (source.returns(offset) != 0) {
-            queue.counters().redelivered.add(1);
+        int returns = source.returns(offset);
+        if (returns != 0) {
+            queue.redelivered(returns);
         }
         bytesUnderWay += copy.sizeBytes();
         lastTag++;

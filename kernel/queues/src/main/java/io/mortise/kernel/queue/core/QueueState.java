@@ -41,6 +41,9 @@ import java.util.function.Predicate;
  * QueueExecutor}) unless a method states otherwise.
  */
 public final class QueueState {
+    /** The number of returns from which a message is unlikely to be processed. */
+    private static final int MANY_RETURNS = 5;
+
     /** The part of the queue that reads the logs and knows its partitions and filters. */
     public interface Owner extends CatchUpReader.Receiver, QueueStateWriter.Snapshots {
         /** Runs {@code then} when the queue has read all records that are visible now. */
@@ -71,6 +74,7 @@ public final class QueueState {
 
     // Null while the queue is resting.
     private volatile @Nullable QueueLimits limits;
+    private volatile int repeatedDeliveries;
     private @Nullable Dispatcher dispatcher;
 
     /** The dispatcher for dead-letter consumers. */
@@ -328,6 +332,32 @@ public final class QueueState {
     public long estimatedBacklog() {
         QueueLimits known = limits;
         return known == null ? 0 : Math.max(0, known.backlog());
+    }
+
+    /** Returns a recent count of the ready messages. May be called on any thread. */
+    public long estimatedReady() {
+        QueueLimits known = limits;
+        return known == null ? 0 : Math.max(0, known.ready());
+    }
+
+    /** Returns a recent count of the unsettled messages. May be called on any thread. */
+    public long estimatedInFlight() {
+        QueueLimits known = limits;
+        return known == null ? 0 : Math.max(0, known.inFlight());
+    }
+
+    /** Counts the delivery of a message that has been returned a number of times. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the queue's executor writes the field.
+    public void redelivered(int returns) {
+        counters().redelivered.add(1);
+        if (returns >= MANY_RETURNS) {
+            repeatedDeliveries++;
+        }
+    }
+
+    /** Counts the deliveries after {@link #MANY_RETURNS} returns. May be called on any thread. */
+    public int repeatedDeliveries() {
+        return repeatedDeliveries;
     }
 
     /** Returns a recent count of the messages that have arrived. May be called on any thread. */

@@ -150,7 +150,7 @@ public final class QueueLimits {
         return ready;
     }
 
-    long inFlight() {
+    public long inFlight() {
         return inFlight;
     }
 

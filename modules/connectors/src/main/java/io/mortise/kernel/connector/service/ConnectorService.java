@@ -138,6 +138,9 @@ public final class ConnectorService implements NodeService {
                         CONNECTOR_UNASSIGNED,
                         () -> connectors.unassigned().stream().map(ConnectorService::unassigned));
         core.alarms().add(CONNECTOR_WAITING, () -> connectors.waiting().stream());
+        if (load != null) {
+            load.watch(new ConnectorFindings(connectors)::all);
+        }
         registerActivators(core, connectors.host());
     }
 

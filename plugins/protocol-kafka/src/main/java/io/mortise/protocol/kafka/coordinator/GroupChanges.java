@@ -18,9 +18,14 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -53,11 +58,10 @@ public final class GroupChanges {
         if (groups == null) {
             return CompletableFuture.failedFuture(GroupListing.unknown(name));
         }
-        return groups.share()
-                .describe(GroupListing.client(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+        return isShareGroup(groups, name)
                 .thenCompose(
-                        found ->
-                                found.get(0).errorCode() == Errors.NONE.code()
+                        share ->
+                                share
                                         ? reset(groups.share(), name, positions)
                                         : commit(groups, tenant, name, positions));
     }
@@ -155,10 +159,7 @@ public final class GroupChanges {
         for (Commit position : commits) {
             Topic topic = topics.find(tenant, position.topic());
             if (topic == null) {
-                return CompletableFuture.failedFuture(
-                        new RefusedException(
-                                Reason.UNKNOWN_TOPIC,
-                                "there is no topic '" + position.topic() + "'"));
+                return CompletableFuture.failedFuture(unknownTopic(position.topic()));
             }
             byTopic.computeIfAbsent(
                             topic.name(),
@@ -185,6 +186,79 @@ public final class GroupChanges {
                                         .forEach(it -> check(name, it.errorCode())));
     }
 
+    /** See {@link ConsumerGroupChanges#createGroup}. Starts the tenant's coordinator. */
+    public CompletionStage<Void> create(TenantId tenant, String name, List<Position> positions) {
+        var _ = coordinators.find(tenant);
+        return coordinators
+                .startEnded(tenant)
+                .thenCompose(
+                        _ -> {
+                            Groups groups = coordinators.running(tenant);
+                            if (groups == null) {
+                                throw new RefusedException(
+                                        Reason.NOT_READY,
+                                        "the group coordinator is starting; try again");
+                            }
+                            return commit(groups, tenant, name, positions);
+                        });
+    }
+
+    /** See {@link ConsumerGroupChanges#deletePositions}. */
+    public CompletionStage<Void> deletePositions(TenantId tenant, String name, String topicName) {
+        Groups groups = coordinators.running(tenant);
+        Topic topic = topics.find(tenant, topicName);
+        if (groups == null || topic == null) {
+            return CompletableFuture.failedFuture(
+                    groups == null ? GroupListing.unknown(name) : unknownTopic(topicName));
+        }
+        return isShareGroup(groups, name)
+                .thenCompose(
+                        share ->
+                                share
+                                        ? deleteShareOffsets(groups.share(), name, topic)
+                                        : deleteOffsets(groups, name, topic));
+    }
+
+    private static CompletionStage<Void> deleteOffsets(Groups groups, String name, Topic topic) {
+        var all = new OffsetDeleteRequestTopic().setName(topic.name());
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            all.partitions().add(new OffsetDeleteRequestPartition().setPartitionIndex(i));
+        }
+        var request = new OffsetDeleteRequestData().setGroupId(name);
+        request.topics().add(all);
+        return groups.deleteOffsets(GroupListing.client(ApiKeys.OFFSET_DELETE), request)
+                .thenAccept(
+                        answer -> {
+                            check(name, answer.errorCode());
+                            answer.topics().stream()
+                                    .flatMap(it -> it.partitions().stream())
+                                    .forEach(it -> check(name, it.errorCode()));
+                        });
+    }
+
+    private static CompletionStage<Void> deleteShareOffsets(
+            ShareGroups groups, String name, Topic topic) {
+        var request = new DeleteShareGroupOffsetsRequestData().setGroupId(name);
+        request.topics().add(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic.name()));
+        return groups.deleteOffsets(
+                        GroupListing.client(ApiKeys.DELETE_SHARE_GROUP_OFFSETS), request)
+                .thenAccept(
+                        answer -> {
+                            check(name, answer.errorCode());
+                            answer.responses().forEach(it -> check(name, it.errorCode()));
+                        });
+    }
+
+    private static CompletionStage<Boolean> isShareGroup(Groups groups, String name) {
+        return groups.share()
+                .describe(GroupListing.client(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+                .thenApply(found -> found.get(0).errorCode() == Errors.NONE.code());
+    }
+
+    private static RefusedException unknownTopic(String name) {
+        return new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
+    }
+
     /** See {@link ConsumerGroupChanges#deleteGroup}. */
     public CompletionStage<Void> delete(TenantId tenant, String name) {
         Groups groups = coordinators.running(tenant);
@@ -200,7 +274,10 @@ public final class GroupChanges {
         switch (error) {
             case NONE -> {}
             case GROUP_ID_NOT_FOUND -> throw GroupListing.unknown(group);
-            case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, NON_EMPTY_GROUP ->
+            case UNKNOWN_MEMBER_ID,
+                    REBALANCE_IN_PROGRESS,
+                    NON_EMPTY_GROUP,
+                    GROUP_SUBSCRIBED_TO_TOPIC ->
                     throw new RefusedException(
                             Reason.IN_USE,
                             "group '" + group + "' has members: stop its consumers first");

@@ -155,6 +155,12 @@ final class ProduceOperation implements Runnable {
         Topic known = topic;
         AckLevel asked = level;
         if (topicError != Errors.NONE || known == null || asked == null) {
+            if (topicError == Errors.TOPIC_AUTHORIZATION_FAILED) {
+                String user = connection.identity().principal().name();
+                report(
+                        new Refusal(
+                                Reason.NOT_AUTHORIZED, "user '" + user + "' may not write to it"));
+            }
             return refuse(topicError, null);
         }
         if (data.index() < 0 || data.index() >= known.partitionCount()) {
@@ -168,6 +174,7 @@ final class ProduceOperation implements Runnable {
         }
         Refusal full = connection.quota().checkStorage();
         if (full != null) {
+            report(full);
             return refuse(RefusalErrors.of(full), full.message());
         }
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
@@ -181,6 +188,9 @@ final class ProduceOperation implements Runnable {
                             known,
                             data.index(),
                             bytes);
+        }
+        if (fault != null && fault.message() != null && transaction == null) {
+            report(new Refusal(Reason.INVALID_REQUEST, fault.message()));
         }
         if (fault != null || bytes == null) {
             return refuse(
@@ -337,7 +347,18 @@ final class ProduceOperation implements Runnable {
         if (spans != null) {
             spans.completed(UNKNOWN_OFFSET, refusal);
         }
+        report(refusal);
         return refuse(error(refusal), refusal.message());
+    }
+
+    private void report(Refusal refusal) {
+        String name = topic == null ? topicResponse.name() : topic.name();
+        connection
+                .connection()
+                .meter()
+                .refused(
+                        new Refusal(
+                                refusal.reason(), "topic '" + name + "': " + refusal.message()));
     }
 
     static Errors error(Refusal refusal) {

@@ -167,6 +167,9 @@ final class StreamedProduce {
         if (traced != null) {
             traced.completed(result.baseOffset(), refusal);
         }
+        if (refusal != null && result.guardCode() == 0) {
+            connection.connection().meter().refused(refusal);
+        }
         var answer =
                 new PartitionProduceResponse()
                         .setIndex(batch.partition())

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.handler;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
@@ -9,8 +11,10 @@ import io.mortise.protocol.mqtt.session.AnswerQueue;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session.PublishCallback;
 import io.mortise.spi.broker.Session.ReleaseCallback;
+import io.mortise.spi.protocol.TrafficMeter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ final class Answers {
     private @Nullable Answer free;
     private int kept;
     private @Nullable PublishCallback unwanted;
+    private @Nullable TenantId unwantedTenant;
 
     /** Returns a callback that sends an acknowledgement of the given type. */
     Answer take(ClientConnection connection, PacketType type, int packetId) {
@@ -42,14 +47,21 @@ final class Answers {
         return answer;
     }
 
-    /** Returns the callback for QoS 0 publishes, which sends nothing and only counts refusals. */
+    /**
+     * Returns the callback for QoS 0 publishes, which sends nothing and only counts refusals. The
+     * clients of a tenant share it, because refusals are counted by tenant.
+     */
     PublishCallback unwanted(ClientConnection connection) {
-        if (unwanted == null) {
+        TenantId tenant = requireNonNull(connection.principal()).tenant();
+        if (unwanted == null || !tenant.equals(unwantedTenant)) {
             Counters counters = connection.loop().counters();
+            TrafficMeter meter = connection.connection().meter();
+            unwantedTenant = tenant;
             unwanted =
                     refusal -> {
                         if (refusal != null) {
                             counters.refusedPublishes().add(1);
+                            meter.refused(refusal);
                         }
                     };
         }
@@ -132,6 +144,7 @@ final class Answers {
          */
         private void refuse(ClientConnection client, Refusal refusal) {
             client.loop().counters().refusedPublishes().add(1);
+            client.connection().meter().refused(refusal);
             if (client.version().isV5()) {
                 ReasonCode reason = ReasonMapping.publish(refusal);
                 client.acknowledge(type, packetId, reason, refusal.message());

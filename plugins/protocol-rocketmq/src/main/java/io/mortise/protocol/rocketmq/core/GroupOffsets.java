@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * The committed offsets of consumer groups. A commit is visible immediately and written within a
@@ -155,7 +156,15 @@ public final class GroupOffsets {
      * durable}.
      */
     public CompletionStage<Void> forget(GroupId group) {
-        all(group).keySet().forEach(queue -> change(new Key(group, queue), -1));
+        return forget(group, _ -> true);
+    }
+
+    /** Like {@link #forget(GroupId)}, for some topics. */
+    public CompletionStage<Void> forget(GroupId group, Predicate<TopicId> ofTopics) {
+        all(group).keySet().stream()
+                .filter(queue -> ofTopics.test(queue.topic()))
+                .toList()
+                .forEach(queue -> change(new Key(group, queue), -1));
         groups.remove(group, Map.of());
         return durable();
     }

@@ -123,6 +123,7 @@ public final class Sender {
                             ? caller.quota().admitPublish(chargedBytes(messages))
                             : 0;
         } catch (RefusedException refused) {
+            caller.meter().refused(refused.refusal());
             outcome.refused(refused.refusal());
             return;
         }
@@ -265,6 +266,7 @@ public final class Sender {
             try {
                 send.attempt();
             } catch (RefusedException refused) {
+                send.caller.meter().refused(refused.refusal());
                 send.outcome.refused(refused.refusal());
             }
         }
@@ -478,6 +480,7 @@ public final class Sender {
                 span.completed(sent == null ? -1 : sent.offset(), refusal);
             }
             if (sent == null) {
+                caller.meter().refused(Objects.requireNonNull(refusal));
                 outcome.refused(refusal);
             } else {
                 services.statistics().sent(sent.topic(), count, bytes, startNanos);

@@ -118,6 +118,29 @@ public final class GroupViews implements ConsumerGroupChanges {
     }
 
     @Override
+    public CompletionStage<Void> createGroup(
+            TenantId tenant, String name, List<Position> positions) {
+        var group = new GroupId(tenant, name);
+        return completedFuture(group)
+                .thenCompose(
+                        _ -> services.groups().configure(group, services.groups().settings(group)))
+                .thenCompose(_ -> moveGroup(tenant, name, positions));
+    }
+
+    @Override
+    public CompletionStage<Void> deletePositions(TenantId tenant, String name, String topic) {
+        return offline(tenant, name)
+                .thenCompose(
+                        group -> {
+                            Topic found = services.broker().topics().find(tenant, topic);
+                            if (found == null) {
+                                throw Catalog.unknown(topic);
+                            }
+                            return remoting.pop().delete(group, found);
+                        });
+    }
+
+    @Override
     public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
         return offline(tenant, name).thenCompose(group -> services.groups().delete(group, true));
     }

@@ -330,18 +330,30 @@ public final class PopQueues implements Registration {
                                 : known);
     }
 
-    private CompletionStage<?> delete(GroupId group) {
+    private CompletionStage<Void> delete(GroupId group) {
+        return delete(group, _ -> true, name -> name.startsWith(prefix(group)));
+    }
+
+    /** Deletes a group's progress in one topic, in POP and in PULL mode. */
+    public CompletionStage<Void> delete(GroupId group, Topic topic) {
+        return delete(group, topic.id()::equals, new Key(group, topic.id()).queueName()::equals);
+    }
+
+    private CompletionStage<Void> delete(
+            GroupId group, Predicate<TopicId> topics, Predicate<String> queueNames) {
         open.forEach(
                 (key, opening) -> {
-                    if (key.group.equals(group) && open.remove(key, opening)) {
+                    if (key.group.equals(group)
+                            && topics.test(key.topic)
+                            && open.remove(key, opening)) {
                         opening.thenAccept(PopQueue::markDeleted);
                     }
                 });
-        // A periodic commit may have restored the offsets that the deletion has just removed.
-        CompletionStage<Void> forgotten = services.offsets().forget(group);
+        // Only now, because a periodic commit would restore the offsets.
+        CompletionStage<Void> forgotten = services.offsets().forget(group, topics);
         return CompletableFuture.allOf(
                         kernel.all(group.tenant()).stream()
-                                .filter(queue -> queue.spec().name().startsWith(prefix(group)))
+                                .filter(queue -> queueNames.test(queue.spec().name()))
                                 .map(
                                         queue ->
                                                 queue.delete(

@@ -11,12 +11,14 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -87,8 +89,17 @@ public final class AdministeredQueues implements ProtocolQueues {
         if (letter == null) {
             return refused(Reason.INVALID_REQUEST, "the message is not a dead letter");
         }
+        return publish(tenant, letter.death().queue(), letter.headers(), message);
+    }
+
+    @Override
+    public CompletionStage<Void> copy(TenantId tenant, StoredMessage message, String queue) {
+        return publish(tenant, queue, ReplayedLetter.unchangedHeaders(message), message);
+    }
+
+    private CompletionStage<Void> publish(
+            TenantId tenant, String name, List<Header> headers, StoredMessage message) {
         VirtualHost host = hosts.of(tenant);
-        String name = letter.death().queue();
         DeclaredQueue queue = host.queue(name);
         if (queue == null) {
             return refused(Reason.UNKNOWN_RESOURCE, "queue '" + name + "' does not exist any more");
@@ -102,7 +113,7 @@ public final class AdministeredQueues implements ProtocolQueues {
                 .publish(
                         InboundMapping.message(
                                 host.addressOf(name),
-                                letter.headers(),
+                                headers,
                                 Unpooled.copiedBuffer(message.payload())));
     }
 

@@ -55,4 +55,18 @@ public record ReplayedLetter(
         byte[] origin = InboundMapping.origin(exchange, keys.all().getFirst());
         return keys.addTo(InboundMapping.headers(origin, properties));
     }
+
+    /** Returns the log headers of a copy that has a borrowed message's origin and properties. */
+    public static List<Header> unchangedHeaders(StoredMessage stored) {
+        var message = new OutboundMapping();
+        message.load(stored);
+        BasicProperties properties = message.propertiesForCopy(stored);
+        RoutingKeys keys =
+                RoutingKeys.read(
+                        message.routingKey(),
+                        properties.headers(),
+                        stored.reserved(HeaderNames.AMQP_KEYS.charAt(2)));
+        byte[] origin = InboundMapping.origin(message.exchange(), message.routingKey());
+        return keys.addTo(InboundMapping.headers(origin, properties));
+    }
 }

@@ -91,7 +91,11 @@ final class Outcomes {
             owner.giveBack(this);
             if (told == null) {
                 return;
-            } else if (told.isOpen()) {
+            }
+            if (refused != null) {
+                told.connection().connection().meter().refused(refused);
+            }
+            if (told.isOpen()) {
                 tell(told, publish, confirmed, refused);
             }
             told.connection().underWay().end();

@@ -18,6 +18,7 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
@@ -71,6 +72,10 @@ final class PublishHandler {
             PublishCallback outcome =
                     outcomes.of(channel, method, refused ? 0 : number, targets.count());
             if (refused) {
+                report(
+                        channel,
+                        Reason.QUOTA_EXCEEDED,
+                        "a queue for routing key '" + method.routingKey() + "' is full");
                 refuse(channel, method, properties, body, targets);
                 outcome = number == 0 ? outcome : thenNack(channel, number, targets, outcome);
             }
@@ -83,6 +88,14 @@ final class PublishHandler {
             } else {
                 publishReserved(channel, method, properties, body, targets, outcome, memory);
             }
+        } catch (AmqpException refused) {
+            report(
+                    channel,
+                    refused.code() == ReplyCode.ACCESS_REFUSED
+                            ? Reason.NOT_AUTHORIZED
+                            : Reason.INVALID_REQUEST,
+                    refused.replyText());
+            throw refused;
         } finally {
             body.release();
             channel.incoming().release();
@@ -107,8 +120,13 @@ final class PublishHandler {
         if (!channel.confirms().isSelected()) {
             throw new AmqpException(ReplyCode.PRECONDITION_FAILED, refusal.message());
         }
+        report(channel, refusal.reason(), refusal.message());
         channel.confirms().complete(channel.confirms().number(), false);
         return false;
+    }
+
+    private static void report(ClientChannel channel, Reason reason, String message) {
+        channel.connection().connection().meter().refused(new Refusal(reason, message));
     }
 
     /** Keeps a message's memory until every copy of it is in the log or refused. */

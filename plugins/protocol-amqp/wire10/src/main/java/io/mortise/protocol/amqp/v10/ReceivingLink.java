@@ -7,12 +7,15 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.ReceivedMessage;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 
 import org.apache.qpid.protonj2.types.messaging.Outcome;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Flow;
@@ -217,11 +220,22 @@ final class ReceivingLink extends Link {
     void reject(IncomingDelivery delivery, Throwable failure) {
         delivery.releaseMemory();
         ConditionException error = ConditionException.of(failure);
+        connection().connection().meter().refused(refusalOf(failure, error));
         connection().transactions().fail(delivery.state(), error);
         report(delivery, new Rejected(error.toError()));
         if (delivery.isSettled()) {
             fail(error);
         }
+    }
+
+    private static Refusal refusalOf(Throwable failure, ConditionException error) {
+        if (failure instanceof RefusedException refused) {
+            return refused.refusal();
+        }
+        boolean denied = error.condition().equals(AmqpError.UNAUTHORIZED_ACCESS);
+        return new Refusal(
+                denied ? Reason.NOT_AUTHORIZED : Reason.INVALID_REQUEST,
+                String.valueOf(error.getMessage()));
     }
 
     @Override

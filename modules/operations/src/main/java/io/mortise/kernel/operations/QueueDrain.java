@@ -1,19 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
+
 package io.mortise.kernel.operations;
 
-import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdministeredQueue;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.kernel.queue.WaitingMessages.Run;
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.StoredMessage;
-import io.mortise.spi.protocol.ProtocolQueues;
-import io.mortise.spi.protocol.ProtocolQueues.Death;
-import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,89 +16,91 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
- * One replay, which sends the dead letters in a queue back to the queues that dead-lettered them. A
- * message is removed only after its copy is durable, so a crash may duplicate messages in flight
- * but loses none. Messages that cannot be replayed stay in the queue unchanged. Blocks.
+ * Takes waiting messages out of a queue in the order of delivery, to replay, move or discard them.
+ * A message is removed only after its copy is durable, so a crash may duplicate messages in flight
+ * but loses none. Skipped messages stay in the queue unchanged. Blocks.
  */
-final class DeadLetterReplay {
+final class QueueDrain {
     private static final int MAX_UNDER_WAY = 500;
     private static final long MAX_BYTES_UNDER_WAY = 8 << 20;
     private static final int MAX_REASONS = 20;
 
+    /** Decides what becomes of each message. */
+    interface Disposal {
+        /**
+         * Disposes of a borrowed message.
+         *
+         * @return a stage that completes when the message may be removed. It is skipped if the
+         *     stage fails with a {@link RefusedException}
+         */
+        CompletionStage<Void> dispose(StoredMessage message);
+    }
+
     private record Sent(Run run, long offset, CompletableFuture<Void> durable) {}
 
-    private final AdminCall call;
-    private final AdministeredQueue source;
-    private final ProtocolQueues protocol;
     private final MessageBrowser browser;
     private final WaitingMessages waiting;
+    private final boolean preview;
     private final List<Sent> underWay = new ArrayList<>();
     private final Map<String, Long> reasons = new LinkedHashMap<>();
     private long bytesUnderWay;
-    private long replayed;
+    private long removed;
     private long skipped;
 
     /**
-     * Covers only the messages that are waiting now, so a message that is dead-lettered again
-     * during the replay is not replayed twice.
+     * Covers only the messages that are waiting now, so a message that comes back meanwhile is not
+     * taken twice.
+     *
+     * @param preview true to count the messages without removing them
      */
-    DeadLetterReplay(AdminCall call, AdministeredQueue source, MessageBrowser browser) {
-        ProtocolQueues known = source.protocol();
-        if (known == null) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "cannot replay dead letters: the protocol plugin of queue '"
-                            + source.description().name()
-                            + "' is not running");
-        }
-        this.call = call;
-        this.source = source;
-        this.protocol = known;
+    QueueDrain(AdministeredQueue source, MessageBrowser browser, boolean preview) {
         this.browser = browser;
         this.waiting = source.waiting();
+        this.preview = preview;
     }
 
-    /** Replays up to {@code limit} messages, and returns how many were replayed and skipped. */
-    Map<String, Object> run(long limit) {
+    /**
+     * Removes up to {@code limit} messages that were published before a time.
+     *
+     * @param member the name under which the result counts them
+     */
+    Map<String, Object> run(String member, long limit, long beforeMillis, Disposal disposal) {
         var scan = new QueueScan(waiting, browser);
-        while (replayed < limit) {
-            int most = (int) Math.min(MAX_UNDER_WAY, limit - replayed);
-            List<Run> runs = scan.next(most);
+        while (removed < limit) {
+            List<Run> runs = scan.next((int) Math.min(MAX_UNDER_WAY, limit - removed));
             if (runs.isEmpty()) {
                 break;
             }
             for (Run run : runs) {
-                browser.pick(run.partition(), run.offsets(), (_, stored) -> send(run, stored));
+                browser.pick(
+                        run.partition(),
+                        run.offsets(),
+                        (message, stored) -> {
+                            if (message.timestampMillis() < beforeMillis) {
+                                send(run, stored, disposal);
+                            }
+                            return true;
+                        });
             }
             settle();
         }
         Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("replayed", replayed);
+        answer.put(member, removed);
         answer.put("skipped", skipped);
         answer.put("skippedBecause", reasons);
         return answer;
     }
 
-    private boolean send(Run run, StoredMessage message) {
-        Death death = source.deathOf(message);
-        if (death == null) {
-            skip("it is not a dead letter");
-        } else if (!call.allows(Operation.WRITE, ResourceType.QUEUE, death.queue())) {
-            skip("the caller may not write to queue '" + death.queue() + "'");
-        } else {
-            underWay.add(
-                    new Sent(
-                            run,
-                            message.offset(),
-                            protocol.replay(call.tenant(), message).toCompletableFuture()));
-            bytesUnderWay += message.payload().readableBytes();
-        }
+    private void send(Run run, StoredMessage message, Disposal disposal) {
+        underWay.add(
+                new Sent(run, message.offset(), disposal.dispose(message).toCompletableFuture()));
+        bytesUnderWay += message.payload().readableBytes();
         if (bytesUnderWay >= MAX_BYTES_UNDER_WAY) {
             settle();
         }
-        return true;
     }
 
     /** Waits until the copies are durable, then removes the originals from the queue. */
@@ -116,10 +113,10 @@ final class DeadLetterReplay {
         }
         underWay.clear();
         bytesUnderWay = 0;
-        if (!done.isEmpty()) {
+        if (!done.isEmpty() && !preview) {
             waiting.acknowledge(done).toCompletableFuture().join();
-            replayed += done.size();
         }
+        removed += done.size();
     }
 
     private boolean arrived(Sent sent) {

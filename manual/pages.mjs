@@ -8,12 +8,13 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const FRONT_PAGE = "manual/index.md";
 const FOR_CONTRIBUTORS = /^docs\/adr\/|^docs\/internals\/(?!limits|glossary)|^plugins\/admin-console\//;
 
 /** Path prefixes in the order of the sidebar. A page belongs to the longest prefix that it has. */
 const SECTIONS = {
   Start: [
-    "README.md",
+    FRONT_PAGE,
     "docs/administration/installing",
     "docs/first-client",
     "docs/acknowledgements",
@@ -44,7 +45,7 @@ export function filesBelow(folder) {
 }
 
 const files = [
-  "README.md",
+  FRONT_PAGE,
   "CHANGELOG.md",
   "bench/RESULTS.md",
   "bench/FEATURES.md",
@@ -53,7 +54,7 @@ const files = [
   ...fs.readdirSync(path.join(ROOT, "plugins")).map((it) => `plugins/${it}/README.md`),
 ].filter((it) => !FOR_CONTRIBUTORS.test(it) && fs.existsSync(path.join(ROOT, it)));
 
-const staged = (file) => (file === "README.md" ? "index.md" : file);
+const staged = (file) => (file === FRONT_PAGE ? "index.md" : file);
 
 /** Replaces each link that leaves the manual with its text and the path in the source tree. */
 function relink(page) {
@@ -61,17 +62,20 @@ function relink(page) {
   return read(page).replace(codeOrLink, (whole, text, link, anchor = "") => {
     if (!link) return whole;
     const target = path.join(path.dirname(page), link);
-    if (files.includes(target)) return `[${text}](${path.relative(path.dirname(page), staged(target))}${anchor})`;
+    if (files.includes(target)) return `[${text}](${path.relative(path.dirname(staged(page)), staged(target))}${anchor})`;
     return text.startsWith(target) ? `\`${text}\`` : `${text} (\`${target}\` in the sources)`;
   });
 }
+
+/** The manual is read beside an installed broker. Only the sources have `./mortise`, and its words that build or test. */
+const installedSpelling = (text) => text.replace(/(?<![\w./])\.\/mortise(?! (test|package)\b)(?=[\s`])/g, "mortise");
 
 /** Copies the pages and their images into a folder. */
 export function stage(folder) {
   for (const file of files) {
     const copy = path.join(folder, staged(file));
     fs.mkdirSync(path.dirname(copy), { recursive: true });
-    if (file.endsWith(".md")) fs.writeFileSync(copy, relink(file));
+    if (file.endsWith(".md")) fs.writeFileSync(copy, installedSpelling(relink(file)));
     else fs.copyFileSync(path.join(ROOT, file), copy);
   }
 }

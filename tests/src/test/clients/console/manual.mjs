@@ -12,6 +12,13 @@ export async function openManual(token) {
   assert.deepEqual(sections, ["Start", "Protocols", "Connectors", "Operate", "Reference"]);
 }
 
+export async function findAmongFirstHits(words, title) {
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.getByRole("searchbox").fill(words);
+  await page.locator("li:nth-child(-n+4) > a.result", { hasText: title }).first().waitFor();
+  await page.keyboard.press("Escape");
+}
+
 export async function searchManual(setting, title) {
   await page.getByRole("button", { name: "Search" }).click();
   await page.getByRole("searchbox").fill(setting);

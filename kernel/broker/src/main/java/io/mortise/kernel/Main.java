@@ -52,7 +52,7 @@ public final class Main {
             "usage: start|train|check|recover [--force]|verify FILE|restore FILE [--conf DIR]"
                     + " [--data DIR] [--plugins DIR]";
     private static final List<String> WORDS =
-            List.of("start", "train", "check", "recover", "verify", "restore");
+            List.of("start", "train", "check", "role", "recover", "verify", "restore");
     private static final String REMOTE = "--remote";
     private static final Map<String, String> CONFIRMATIONS =
             Map.of("recover", "--force", "restore", "--take-over");
@@ -118,6 +118,7 @@ public final class Main {
         try {
             return switch (word) {
                 case "check" -> check(directories);
+                case "role" -> printRole(conf(directories));
                 case "recover" -> recover(directories, confirmed);
                 case "verify" ->
                         remote
@@ -172,6 +173,12 @@ public final class Main {
         };
     }
 
+    /** Answers the launcher, which chooses the JVM's options by the role. */
+    private static int printRole(ConfigDirectory conf) throws IOException, ConfigException {
+        System.out.println(conf.config().cluster() == null ? "single" : "cluster");
+        return 0;
+    }
+
     private static int check(Map<String, Path> directories) throws IOException, ConfigException {
         ConfigDirectory conf = conf(directories);
         UsersFile users = conf.users();
@@ -190,6 +197,7 @@ public final class Main {
         if (users != null) {
             System.out.println(conf.path().resolve("users.yaml") + " can be read");
         }
+        UpgradeNotes.of(conf.config(), data(directories)).forEach(System.out::println);
         return 0;
     }
 
@@ -357,14 +365,15 @@ public final class Main {
     }
 
     /**
-     * Stops a broker whose plugins have failed to open any port. If a failed plugin was installed
-     * by an operator, the broker keeps running, because only a running broker can replace it.
+     * Stops a broker whose plugins have failed to open any port on which clients expect it. If a
+     * failed plugin was installed by an operator, the broker keeps running, because only a running
+     * broker can replace it.
      */
     private static void requireListener(EmbeddedBroker broker) {
         List<PluginStatus> failed = failedPlugins(broker);
         List<PluginStatus> listening =
                 failed.stream().filter(plugin -> LISTENING_KINDS.contains(plugin.kind())).toList();
-        if (broker.endpoints().isEmpty()
+        if (!broker.hasExpectedPort()
                 && !listening.isEmpty()
                 && failed.stream().allMatch(PluginStatus::shipped)) {
             broker.close();

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Looking into queues, replaying their dead letters, and purging them. */
+/** Looking into queues, replaying their dead letters, and moving or purging their messages. */
 @Timeout(120)
 class QueuesTest {
     @TempDir private static Path data;
@@ -218,12 +218,6 @@ class QueuesTest {
                 .startsWith("3 would be moved");
         api.refused(404, "POST", "/queues/source/move", "{'to': 'absent'}");
         api.refused(400, "POST", "/queues/source/move", "{'to': 'source'}");
-        api.call(
-                api.user("mover", "read queue source"),
-                403,
-                "POST",
-                "/queues/source/move",
-                "{'to': 'target'}");
         assertThat(api.command(0, "queue", "move", "source", "--to", "target", "-n", "2"))
                 .isEqualTo("moved 2\n");
 

@@ -151,6 +151,16 @@ class RightsTest {
     }
 
     @Test
+    void aMoveReadsOneQueueAndWritesAnother() {
+        String body = "{'to': 'work'}";
+        api.call(watcher, 403, "POST", "/queues/kept/discard", "{'limit': 1}");
+        api.call(api.user("taker", "read queue kept"), 403, "POST", "/queues/kept/move", body);
+        api.call(api.user("giver", "write queue work"), 403, "POST", "/queues/kept/move", body);
+
+        assertThat(api.get("/queues/kept").path("ready").asInt()).isOne();
+    }
+
+    @Test
     void theRoleReaderLooksIntoQueuesAndTakesNothing() {
         String reader = api.user("onlooker");
         api.call(200, "PUT", "/users/onlooker", "{'role': 'reader'}");

@@ -315,7 +315,7 @@ class AttentionTest {
             assertThat(top).contains(kind + " '" + name + "'");
             assertThat(
                             api.metric(
-                                    "mortise_attention_age_seconds{tenant=\"default\",kind=\"%s\",name=\"%s\"}"
+                                    "mortise_attention_age_seconds{kind=\"%s\",name=\"%s\",tenant=\"default\"}"
                                             .formatted(kind, name)))
                     .isPositive();
         }

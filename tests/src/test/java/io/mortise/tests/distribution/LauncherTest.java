@@ -209,6 +209,35 @@ final class LauncherTest {
         assertThat(cache).doesNotExist();
     }
 
+    @Test
+    void theKernelIsAskedOnceAboutAnUnusualMentionOfACluster() throws Exception {
+        Files.writeString(home.resolve("bin/heap-size"), "echo 1000");
+        Path asked = folder.resolve("asked");
+        jar(
+                "kernel/mortise-kernel.jar",
+                "io.mortise.kernel",
+                "Main",
+                """
+                if (words[0].equals("role")) {
+                    System.out.println(new java.io.File("%s").mkdir() ? "cluster" : "single");
+                } else {
+                    System.out.println(java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments());
+                }
+                """
+                        .formatted(asked));
+        Path file = Files.createDirectory(home.resolve("conf")).resolve("mortise.yaml");
+        Files.writeString(file, "  # cluster:\n");
+        assertThat(mortise("off", "start").output()).contains("-XX:+UseSerialGC");
+        assertThat(asked).doesNotExist();
+
+        Files.writeString(file, "{\"cluster\": {}}");
+        assertThat(mortise("off", "start").output()).contains("-XX:+UseZGC");
+        assertThat(mortise("off", "start").output()).contains("-XX:+UseZGC");
+
+        Files.writeString(file, "logs: {directories: [/cluster]}");
+        assertThat(mortise("off", "start").output()).contains("-XX:+UseSerialGC");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "1024, '', false, Serial",

@@ -33,6 +33,9 @@ class ManualTest {
         try (var broker = new BrokerProcess(home, folder, "").start();
                 var browser = new Browser(broker)) {
             browser.step("openManual", Browser.token(broker.command("console")));
+            browser.step("findAmongFirstHits", "migrate kafka", "Migrate from Apache Kafka");
+            browser.step("findAmongFirstHits", "ssl", "Listeners");
+            browser.step("findAmongFirstHits", "forgot password", "Forgot a password");
             browser.step("searchManual", "maxInflight", "Plugin settings");
         }
     }

@@ -112,6 +112,27 @@ class OlderDataTest {
     }
 
     @Test
+    void theCheckNamesTheUpgradeNotesThatApplyAndChangesNothing() throws Exception {
+        try (var old = new BrokerProcess(directory)) {
+            FixtureFiles.unzip(KEPT.resolve("0.8.0.zip"), old.data());
+            List<Path> files = FixtureFiles.namesIn(old.data());
+
+            String notes = old.launcher("config", "check");
+
+            assertThat(notes)
+                    .contains(
+                            "upgrading.md#all-brokers-in-090",
+                            "#sql-in-090",
+                            "#rocketmq-in-090",
+                            "#amqp-10-in-090")
+                    .containsPattern("do not apply: Clusters in 0.9.0;.* Packs in 0.9.0")
+                    .doesNotContain("0.8.0");
+            assertThat(FixtureFiles.namesIn(old.data())).isEqualTo(files);
+            assertThat(old.launcher("config", "check")).isEqualTo(notes);
+        }
+    }
+
+    @Test
     @Tag("deep")
     void whatThisBuildKeptIsServed() throws Exception {
         check(directory, fill(), NEWEST, true);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -100,6 +101,32 @@ class StartAndStopTest {
 
             assertExitsWithError(
                     broker, "the plugin framework cannot start with its cache " + cache);
+        }
+    }
+
+    @Test
+    void exitsIfOnlyAnArbitraryPortCanBeOpened(@TempDir Path directory) throws Exception {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (BrokerProcess broker = new BrokerProcess(directory);
+                var _ = new ServerSocket(broker.mqttPort(), 1, loopback);
+                var _ = occupyIfFree(9876)) {
+            Path file = directory.resolve("conf/mortise.yaml");
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replaceAll(
+                                    "port: (?!" + broker.mqttPort() + "\\b)\\d+", "enabled: false")
+                            .replaceFirst("(?s)( rocketmq:.*?enabled: )false", "$1true"));
+
+            assertExitsWithError(broker, "no listener could be opened: plugin 'protocol-mqtt'");
+        }
+    }
+
+    private static AutoCloseable occupyIfFree(int port) throws IOException {
+        try {
+            return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        } catch (BindException _) {
+            return () -> {};
         }
     }
 

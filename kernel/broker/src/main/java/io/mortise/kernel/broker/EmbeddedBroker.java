@@ -131,6 +131,11 @@ public final class EmbeddedBroker implements AutoCloseable {
         return lifecycle.get().plugins();
     }
 
+    /** Returns false if no port is open but those that a plugin has left to the system. */
+    public boolean hasExpectedPort() {
+        return lifecycle.get().listeners().hasExpectedPort();
+    }
+
     /** Returns the endpoints of the open listeners. */
     public List<Endpoint> endpoints() {
         return lifecycle.get().listeners().endpoints();

@@ -72,6 +72,10 @@ public final class Listeners implements AutoCloseable {
     private final Registration ticking;
     private final Registration reloading;
     private final Map<String, Port> byListener = new TreeMap<>();
+
+    /** The listeners whose plugin has asked for any free port. Guarded by this. */
+    private final Set<String> onArbitraryPorts = new HashSet<>();
+
     private final Set<PluginListeners> runs = ConcurrentHashMap.newKeySet();
 
     /**
@@ -212,6 +216,11 @@ public final class Listeners implements AutoCloseable {
     /** Returns the advertised address of each open listener. */
     public List<Endpoint> endpoints() {
         return endpoints;
+    }
+
+    /** Returns true if a listener is open on a configured port or on its protocol's default. */
+    public synchronized boolean hasExpectedPort() {
+        return !onArbitraryPorts.containsAll(byListener.keySet());
     }
 
     /** As {@link io.mortise.spi.broker.Broker#protocolOf}. */
@@ -468,6 +477,11 @@ public final class Listeners implements AutoCloseable {
     private Port openPort(
             ListenerSpec spec, @Nullable Detector detector, String name, ListenerSettings wanted) {
         int number = wanted.port() == -1 ? spec.defaultPort() : wanted.port();
+        if (wanted.port() == -1 && number == 0) {
+            onArbitraryPorts.add(name);
+        } else {
+            onArbitraryPorts.remove(name);
+        }
         for (Map.Entry<String, Port> owner : byListener.entrySet()) {
             Port port = owner.getValue();
             if (PortSharing.overlap(wanted, port.settings()) && port.closeSecond(number)) {

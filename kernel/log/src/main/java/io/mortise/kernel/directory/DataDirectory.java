@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
 
@@ -132,6 +133,12 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
         }
     }
 
+    /** Returns the format version of a directory, or 0 if it has no data. May block. */
+    public static int formatVersion(FileLayer files, String where) throws IOException {
+        DirectoryProperties properties = DirectoryProperties.read(files, where);
+        return properties == null ? 0 : properties.version();
+    }
+
     /** Returns true if a directory has been used by a member of a cluster. May block. */
     public static boolean isOfMember(FileLayer files, String where) throws IOException {
         DirectoryProperties properties = DirectoryProperties.read(files, where);
@@ -176,14 +183,16 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
     private static Registration lock(FileLayer files, String where) {
         try {
             return files.lock(LOCK);
+        } catch (FileSystemException e) {
+            throw new RefusedException(
+                    Reason.STORAGE_FAILED,
+                    "the data directory %s cannot be written: %s; give the broker's user access to it, or start with another --data directory"
+                            .formatted(where, PlainFailure.text(e)));
         } catch (IOException e) {
             throw new RefusedException(
                     Reason.IN_USE,
-                    "the data directory "
-                            + where
-                            + " is in use by another Mortise, or cannot be locked: "
-                            + PlainFailure.text(e)
-                            + "; stop the other process, or start with another --data directory");
+                    "the data directory %s is in use by another Mortise: %s; stop the other process. A second broker needs another --data directory, and other ports in its --conf"
+                            .formatted(where, PlainFailure.text(e)));
         }
     }
 

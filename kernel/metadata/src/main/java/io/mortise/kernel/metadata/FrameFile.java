@@ -96,8 +96,9 @@ final class FrameFile implements AutoCloseable {
      * @throws MetadataFormatException if the header has the wrong magic number, is corrupt, or has
      *     a newer version
      */
-    static FrameFile open(FileLayer files, String path, long magic) throws IOException {
-        StorageFile file = files.open(path, OpenMode.WRITE);
+    static FrameFile open(FileLayer files, String path, long magic, OpenMode mode)
+            throws IOException {
+        StorageFile file = files.open(path, mode);
         try {
             return new FrameFile(file, checkHeader(file, magic));
         } catch (IOException e) {

@@ -3,6 +3,7 @@
 package io.mortise.kernel.metadata;
 
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.FileLayer.OpenMode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ final class LocalRecovery {
 
     private FrameFile replay(String name, long expected, MetadataLog.StateMachine machine)
             throws IOException {
-        FrameFile file = FrameFile.open(files, path(name), LocalFiles.LOG_MAGIC);
+        FrameFile file = FrameFile.open(files, path(name), LocalFiles.LOG_MAGIC, OpenMode.WRITE);
         if (file.firstIndex() != expected) {
             file.close();
             throw new MetadataFormatException(

@@ -3,6 +3,7 @@
 package io.mortise.kernel.metadata;
 
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.FileLayer.OpenMode;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ public final class SnapshotFile {
 
     /** Reads the chunks of a snapshot. The message of an exception names the file. */
     public static List<byte[]> read(FileLayer files, String path) throws IOException {
-        try (FrameFile file = FrameFile.open(files, path, LocalFiles.SNAPSHOT_MAGIC)) {
+        try (FrameFile file =
+                FrameFile.open(files, path, LocalFiles.SNAPSHOT_MAGIC, OpenMode.READ)) {
             List<byte[]> frames = file.readAll();
             if (file.torn() || frames.isEmpty() || frames.getLast().length != 0) {
                 throw new MetadataFormatException(

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
@@ -14,11 +12,8 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 
@@ -70,7 +65,7 @@ final class ProcessorState implements AutoCloseable {
     ProcessorState(TaskGroup group, ProcessorConnector connector) {
         this.group = group;
         this.maxBytes = connector.maxStateBytes(group.settings().connector());
-        this.signature = group.hasState() ? hash(group.stateSignature()) : "";
+        this.signature = group.hasState() ? TaskGroup.hash(group.stateSignature()) : "";
         this.memory =
                 group.services()
                         .memory()
@@ -301,14 +296,5 @@ final class ProcessorState implements AutoCloseable {
                 : (long) Output.STATE_ENTRY_BYTES
                         + ByteBufUtil.utf8Bytes(key)
                         + ByteBufUtil.utf8Bytes(value);
-    }
-
-    static String hash(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 }

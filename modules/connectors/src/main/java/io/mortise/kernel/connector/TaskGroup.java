@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -20,7 +22,10 @@ import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -108,8 +113,17 @@ final class TaskGroup implements AutoCloseable {
     /** Returns the hash of each of the plugin's settings in mortise.yaml, which may be secret. */
     Map<String, String> pluginSettingHashes() {
         Map<String, String> hashes = new TreeMap<>(plugin.config().values());
-        hashes.replaceAll((_, value) -> ProcessorState.hash(value));
+        hashes.replaceAll((_, value) -> hash(value));
         return hashes;
+    }
+
+    static String hash(String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     ConnectorServices services() {

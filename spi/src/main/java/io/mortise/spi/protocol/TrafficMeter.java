@@ -17,7 +17,20 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface TrafficMeter {
     /** Counts nothing. */
-    TrafficMeter NONE = NoMeter.INSTANCE;
+    TrafficMeter NONE =
+            new TrafficMeter() {
+                @Override
+                public void published(Address address, int payloadBytes) {}
+
+                @Override
+                public void published(Topic topic, long messages, long bytes) {}
+
+                @Override
+                public void delivered(Address address, int payloadBytes) {}
+
+                @Override
+                public void delivered(Topic topic, long messages, long bytes) {}
+            };
 
     /**
      * Counts a message from the client, in the tenant under which it is {@linkplain

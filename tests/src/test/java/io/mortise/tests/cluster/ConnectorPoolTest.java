@@ -52,7 +52,11 @@ class ConnectorPoolTest {
     @TempDir private Path folder;
     @AutoClose private PostgresServer postgres;
     @AutoClose private ClusterProcesses cluster;
-    @AutoClose private AutoCloseable receiver = () -> {};
+
+    @SuppressWarnings("UnusedVariable") // JUnit reads it.
+    @AutoClose
+    private AutoCloseable receiver = () -> {};
+
     private final List<Integer> received = new CopyOnWriteArrayList<>();
     private PooledConnectors pool;
     private int produced;

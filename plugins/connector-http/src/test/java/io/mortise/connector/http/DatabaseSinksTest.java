@@ -59,7 +59,7 @@ class DatabaseSinksTest {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-            boolean query = body.startsWith("SELECT");
+            boolean query = body.endsWith("FORMAT TabSeparated");
             if (!query) {
                 String login = exchange.getRequestHeaders().getFirst("Authorization");
                 writes.add(new Request(exchange.getRequestURI().toString(), login, body));

@@ -113,6 +113,20 @@ final class ClickHouseDestination implements Destination {
             }
             known.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
         }
+        // The table can be altered between two inserts.
+        HttpResponse<byte[]> description =
+                query(client, "DESCRIBE TABLE " + table + " FORMAT TabSeparated");
+        if (!succeeded(description)) {
+            return failedQuery(client, description);
+        }
+        var columns = new ClickHouseColumns(new String(description.body(), UTF_8));
+        for (Row row : rows) {
+            String violation = columns.violation(row.bytes());
+            if (violation != null) {
+                supported = known;
+                return new WebhookResponse(Meaning.INVALID, 0, violation);
+            }
+        }
         byte[] body = Destination.lines(rows);
         Map<String, String> parameters = new HashMap<>(known);
         parameters.put("query", "INSERT INTO " + table + " FORMAT JSONEachRow");

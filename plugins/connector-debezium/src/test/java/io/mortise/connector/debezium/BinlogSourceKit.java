@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
@@ -11,6 +14,7 @@ import io.mortise.connector.debezium.source.DebeziumConnector;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.testing.TcpProxy;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 import io.mortise.spi.testing.connector.SourceHarness;
 import io.mortise.spi.testing.connector.SourceRun;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** MySQL and MariaDB, with a driver that lies in a folder. */
 abstract class BinlogSourceKit extends SourceConnectorTck {
@@ -63,12 +69,14 @@ abstract class BinlogSourceKit extends SourceConnectorTck {
         server.close();
     }
 
-    private static void execute(String sql) throws SQLException {
+    private static void execute(String... statements) throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", "root");
         try (Connection connection = driver.connect(server.url(""), properties);
                 Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
         }
     }
 
@@ -135,6 +143,70 @@ abstract class BinlogSourceKit extends SourceConnectorTck {
                 run.bring(records -> has(records, "c"));
             }
         }
+    }
+
+    @Test
+    void aConnectionThatEndsInsideATransactionRepeatsNoRow() throws Exception {
+        execute("CREATE DATABASE cut");
+        execute("CREATE TABLE cut.item (id int PRIMARY KEY, text varchar(10))");
+        execute("INSERT INTO cut.item VALUES (1, '')");
+        var armed = new AtomicBoolean(true);
+        try (var proxy =
+                new TcpProxy(
+                        link ->
+                                link.connect(server.port())
+                                        .forward(TcpProxy.Filter.UNCHANGED, cutAfterMark(armed)))) {
+            Map<String, String> settings = new HashMap<>(settings());
+            settings.put("database.include.list", "cut");
+            settings.put("database.port", String.valueOf(proxy.port()));
+            settings.put("database.ssl.mode", database == Database.MYSQL ? "disabled" : "disable");
+            try (var harness = new SourceHarness(connector(), "cut", settings);
+                    SourceRun run = harness.task()) {
+                run.bring(records -> !ids(records).isEmpty());
+                Snapshots.awaitEnd();
+                execute(
+                        "BEGIN",
+                        "INSERT INTO cut.item VALUES (2, '')",
+                        "INSERT INTO cut.item VALUES (3, concat('MA', 'RK'))",
+                        "INSERT INTO cut.item VALUES (4, '')",
+                        "COMMIT");
+                run.bring(records -> ids(records).contains("4"));
+
+                assertThat(armed).isFalse();
+                assertThat(ids(harness.records())).containsExactly("1", "2", "3", "4");
+            }
+        }
+    }
+
+    private static List<String> ids(List<SourceRecord> records) {
+        return records.stream()
+                .filter(it -> it.topic().endsWith(".item"))
+                .map(it -> new String(it.value(), UTF_8).replaceAll("\\D", ""))
+                .toList();
+    }
+
+    /** Forwards whole packets, and ends the connection once, after the one that has the mark. */
+    private static TcpProxy.Filter cutAfterMark(AtomicBoolean armed) {
+        var pending = new StringBuilder();
+        return (bytes, count, to) -> {
+            pending.append(new String(bytes, 0, count, ISO_8859_1));
+            while (pending.length() >= 4) {
+                int end =
+                        4
+                                + pending.charAt(0)
+                                + (pending.charAt(1) << 8)
+                                + (pending.charAt(2) << 16);
+                if (pending.length() < end) {
+                    return;
+                }
+                String packet = pending.substring(0, end);
+                pending.delete(0, end);
+                to.write(packet.getBytes(ISO_8859_1));
+                if (packet.contains("MARK") && armed.getAndSet(false)) {
+                    throw new IOException("the test ends the connection");
+                }
+            }
+        };
     }
 
     private static boolean has(List<SourceRecord> records, String operation) {

@@ -30,9 +30,10 @@ final class BinlogListeners {
     /**
      * Registers the listeners with a task that has just started, ahead of Debezium's own.
      *
+     * @return the connection, through which the task must be polled
      * @throws RetriableException if the task did not start, or if its thread registered first
      */
-    static void install(SourceTask task, BinlogGaps gaps, Map<String, String> settings)
+    static BinlogConnection install(SourceTask task, BinlogGaps gaps, Map<String, String> settings)
             throws ReflectiveOperationException {
         Object factory = factory(task);
         if (!(Fields.read(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
@@ -49,6 +50,8 @@ final class BinlogListeners {
                                 settings,
                                 (Consumer<String>) gaps::report);
         gaps.ddl().use((TableDefinitions) rows);
+        var connection = new BinlogConnection();
+        client.registerLifecycleListener(connection);
         client.registerEventListener(new TaggedGtids(client));
         client.registerEventListener(gaps);
         client.registerEventListener(rows);
@@ -61,6 +64,7 @@ final class BinlogListeners {
                                         .contains("BinlogStreamingChangeEventSource$"))) {
             throw new RetriableException("Debezium began to read the binary log too early");
         }
+        return connection;
     }
 
     /** A check that reads the server's catalog. */

@@ -63,6 +63,7 @@ final class DebeziumTask implements SourceTask {
     private @Nullable PostgresGaps postgresGaps;
     private @Nullable PostgresDdl postgresDdl;
     private @Nullable BinlogGaps binlogGaps;
+    private @Nullable BinlogConnection binlog;
     private @Nullable Warnings warnings;
     private long nextDdlCheckNanos;
     private @Nullable InexactColumns inexactColumns;
@@ -130,7 +131,7 @@ final class DebeziumTask implements SourceTask {
                     }
                     made.start(settings);
                     if (binlogGaps != null) {
-                        BinlogListeners.install(made, binlogGaps, settings);
+                        binlog = BinlogListeners.install(made, binlogGaps, settings);
                         checkCatalog(made, binlogGaps);
                     }
                     return made;
@@ -262,7 +263,7 @@ final class DebeziumTask implements SourceTask {
                 withLoader(
                         () -> {
                             checkPublication();
-                            var polled = task.poll();
+                            var polled = binlog == null ? task.poll() : binlog.poll(task);
                             checkDefinitions(this::warn);
                             if (polled == null || polled.isEmpty()) {
                                 check.checkIfQuiet();

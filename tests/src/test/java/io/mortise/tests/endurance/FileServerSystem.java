@@ -60,11 +60,17 @@ final class FileServerSystem extends ProcessSystem {
 
     static FileServerSystem ftp(Path parent) throws Exception {
         var server = new FileServerSystem(parent.resolve("ftp"));
-        String password = "a+b?c=d/$e)";
-        server.login.putAll(Map.of("username", "shop", "password", password));
-        String command =
-                "/usr/bin/python3 -m pyftpdlib -w -i 127.0.0.1 -u shop -p " + server.port();
-        server.start(List.of((command + " -P " + password).split(" ")));
+        server.login.putAll(Map.of("username", "shop", "password", "a+b?c=d/$e)ö"));
+        String program =
+                """
+                import sys
+                from pyftpdlib.handlers import FTPHandler
+                from pyftpdlib.servers import FTPServer
+                for user, rights in ('shop', 'elradfmw'), ('nodelete', 'elrf'), ('readonly', 'elr'):
+                    FTPHandler.authorizer.add_user(user, 'a+b?c=d/$e)\\xf6', '.', rights)
+                FTPServer(('127.0.0.1', int(sys.argv[1])), FTPHandler).serve_forever()
+                """;
+        server.start(List.of("/usr/bin/python3", "-c", program, "" + server.port()));
         return server;
     }
 

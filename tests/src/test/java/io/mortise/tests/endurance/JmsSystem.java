@@ -68,8 +68,9 @@ final class JmsSystem extends ProcessSystem {
         return new JmsSystem(parent, "activemq", ACTIVEMQ);
     }
 
-    private JMSContext connect(int mode) {
-        return new JmsConnectionFactory("amqp://127.0.0.1:" + amqpPort).createContext(mode);
+    JMSContext connect(int mode) {
+        String uri = "amqp://127.0.0.1:" + amqpPort + "?jms.validatePropertyNames=false";
+        return new JmsConnectionFactory(uri).createContext(mode);
     }
 
     @Override

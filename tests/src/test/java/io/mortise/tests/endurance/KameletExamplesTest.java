@@ -54,6 +54,8 @@ class KameletExamplesTest {
             assertSettingsAreRefused(broker, sftp);
             assertHeadersAreNotPassed(broker, sftp, sink);
 
+            KameletContentTest.assertFilesAreStoredOrRefused(broker, sftp, files);
+
             var large = new Pipeline(broker, files, "large", sftp, sftp.port());
             sftp.write(large.name(), List.of("x".repeat((16 << 20) + 1)));
             awaitError(large, "exceeds 16 MiB");
@@ -134,7 +136,7 @@ class KameletExamplesTest {
         assertThat(error).containsPattern(pattern);
     }
 
-    private static Route route(String name) throws Exception {
+    static Route route(String name) throws Exception {
         return Route.crashOnly().stream()
                 .filter(it -> it.name().equals(name))
                 .findAny()

@@ -26,7 +26,7 @@ final class QuestDbSystem extends ProcessSystem {
         start(command);
     }
 
-    private Connection connect() throws SQLException {
+    Connection connect() throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + port() + "/qdb", "admin", "quest");
     }

@@ -6,6 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+
 import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
@@ -17,11 +23,15 @@ import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Sends the value of each record to a Kamelet, one at a time. The record's headers are not passed,
@@ -30,6 +40,16 @@ import java.util.Map;
 final class KameletSink extends KameletConnector implements SinkConnector {
     /** Keeps batches short, because a failure repeats the whole batch. */
     private static final long MAX_BATCH_BYTES = 16 << 10;
+
+    private static final Pattern PARAMETER = Pattern.compile(":@(\\w+)");
+
+    /** Unlike Camel's parser, this one drops nothing and rounds no number. */
+    private static final ObjectMapper JSON =
+            JsonMapper.builder()
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .build();
 
     KameletSink(ConnectPlugin plugin, Kamelet kamelet) {
         super(plugin, kamelet);
@@ -49,6 +69,12 @@ final class KameletSink extends KameletConnector implements SinkConnector {
         private final TaskContext context;
         private @Nullable CamelRoute route;
 
+        /**
+         * How many records of a failed batch are still to be sent in batches of one. Otherwise each
+         * retry of a record would repeat the records before it.
+         */
+        private int singleRecords;
+
         Task(TaskContext context) {
             this.context = context;
         }
@@ -62,11 +88,12 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         @Override
         public long maxBatchBytes() {
-            return MAX_BATCH_BYTES;
+            return singleRecords > 0 ? 1 : MAX_BATCH_BYTES;
         }
 
         @Override
         public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+            singleRecords = Math.max(singleRecords, records.size());
             for (SinkRecord record : records) {
                 String refusal = send(record);
                 if (refusal == null) {
@@ -78,6 +105,7 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 }
                 rejections.add(List.of(rejected));
             }
+            singleRecords -= records.size();
         }
 
         /** Returns why the record can never be sent, or null if it was sent. */
@@ -85,15 +113,26 @@ final class KameletSink extends KameletConnector implements SinkConnector {
             byte[] value = requireNonNullElse(record.value(), new byte[0]);
             String form = kamelet.review("body").asText("bytes");
             String text = form.equals("bytes") ? null : text(value);
-            if (text == null && form.equals("text")) {
+            if (text == null && !form.endsWith("bytes")) {
                 return "the value is not UTF-8";
+            }
+            Object body = text == null ? value : text;
+            try {
+                String jsonIf = kamelet.review("jsonIf").asText();
+                if (form.equals("row")) {
+                    body = row(requireNonNull(text));
+                } else if (!jsonIf.isEmpty() && context.settings().flag(jsonIf)) {
+                    JSON.readValue(text, Object.class);
+                }
+            } catch (JsonProcessingException notJson) {
+                return "the value is not one JSON value: " + notJson.getOriginalMessage();
+            } catch (IllegalArgumentException notARow) {
+                return notARow.getMessage();
             }
             String idHeader = kamelet.review("idHeader").asText();
             try {
                 requireNonNull(route)
-                        .send(
-                                text == null ? value : text,
-                                idHeader.isEmpty() ? Map.of() : Map.of(idHeader, id(record)));
+                        .send(body, idHeader.isEmpty() ? Map.of() : Map.of(idHeader, id(record)));
                 return null;
             } catch (RetriableException failed) {
                 String cause = requireNonNull(failed.getCause()).getClass().getSimpleName();
@@ -102,6 +141,27 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 }
                 throw failed;
             }
+        }
+
+        /** Parses a JSON object that has a scalar for each parameter of the query. */
+        private Map<?, ?> row(String text) throws JsonProcessingException {
+            if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> row)) {
+                throw new IllegalArgumentException("the value is not a JSON object");
+            }
+            for (Matcher found = PARAMETER.matcher(context.settings().text("query"));
+                    found.find(); ) {
+                String name = found.group(1);
+                Object member = row.get(name);
+                if (!row.containsKey(name) || member instanceof Map || member instanceof List) {
+                    throw new IllegalArgumentException(
+                            "the member " + name + " is missing, or is an object or array");
+                }
+            }
+            Map<Object, Object> parameters = new HashMap<>(row);
+            if (kamelet.review("decimalsAsText").asBoolean()) {
+                parameters.replaceAll((_, it) -> it instanceof BigDecimal ? it.toString() : it);
+            }
+            return parameters;
         }
 
         /** Returns a name that is the same for each delivery, and is no path or expression. */

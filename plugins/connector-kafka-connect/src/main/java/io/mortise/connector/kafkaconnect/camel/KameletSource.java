@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.camel;
 
-import static io.mortise.connector.kafkaconnect.camel.Reflection.call;
 import static io.mortise.connector.kafkaconnect.camel.Reflection.get;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,12 +14,12 @@ import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
-import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /**
  * Receives messages from a Kamelet, one at a time. Camel's consumer thread waits in the route until
@@ -36,8 +36,9 @@ import java.util.concurrent.TimeUnit;
  * after its route has ended without an exception, so none is lost.
  */
 final class KameletSource extends KameletConnector implements SourceConnector {
+    static final int MAX_VALUE_BYTES = 16 << 20;
+
     private static final String TOPIC = "topic";
-    private static final int MAX_VALUE_BYTES = 16 << 20;
     private static final long POLL_MILLIS = 500;
 
     /**
@@ -79,12 +80,19 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         }
 
         /** Returns the route's end, and the beans to which consumers report their failures. */
-        Map<String, Object> beans() {
+        Map<String, Object> beans(RandomGenerator random) {
             Map<String, Object> beans = new HashMap<>();
             bind(beans, "receiver", "org.apache.camel.Processor", it -> receive(it[0]));
             bind(beans, "exceptionHandler", "org.apache.camel.spi.ExceptionHandler", this::report);
             bind(beans, "exceptionListener", "jakarta.jms.ExceptionListener", this::report);
             bind(beans, "errorHandler", "org.springframework.util.ErrorHandler", this::refuse);
+            Class<?> strategy =
+                    plugin.find("org.apache.camel.component.file.GenericFileProcessStrategy");
+            if (strategy != null) {
+                beans.put(
+                        "fileClaims",
+                        Reflection.implement(strategy, new FileClaims(failure, random)));
+            }
             return beans;
         }
 
@@ -108,8 +116,12 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             TimeUnit.MILLISECONDS.sleep(RELEASE_DELAY_MILLIS);
         }
 
-        private void report(Object[] arguments) {
+        private void report(Object[] arguments) throws Exception {
             if (arguments[arguments.length - 1] instanceof Throwable thrown) {
+                if (isAboutContent(thrown)) {
+                    failure.complete(JmsRecord.unreadable("the next message", thrown));
+                    holdBack();
+                }
                 failure.complete(CamelRoute.retriable(thrown));
             }
         }
@@ -131,40 +143,33 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         }
 
         private SourceRecord record(Object message) throws Exception {
-            Map<?, ?> all = (Map<?, ?>) get(message, "getHeaders");
-            List<Header> headers = new ArrayList<>();
-            all.forEach(
-                    (name, value) -> {
-                        if (!name.toString().matches("(?is)camel.*")
-                                && (value instanceof String
-                                        || value instanceof Number
-                                        || value instanceof Boolean)) {
-                            headers.add(new Header(name.toString(), bytes(value)));
-                        }
-                    });
-            Object key = all.get(kamelet.review("keyHeader").asText());
-            return new SourceRecord(
-                    topic, -1, -1, key == null ? null : bytes(key), value(message), headers, null);
-        }
-    }
-
-    private static byte[] bytes(Object value) {
-        return value.toString().getBytes(UTF_8);
-    }
-
-    private static byte @Nullable [] value(Object message) throws Exception {
-        if (call(message, "getBody") == null) {
-            return null;
-        }
-        try (var body = (InputStream) call(message, "getBody", InputStream.class)) {
-            byte[] value = body == null ? null : body.readNBytes(MAX_VALUE_BYTES + 1);
-            if (value == null || value.length > MAX_VALUE_BYTES) {
-                throw new IllegalStateException(
-                        "the next message exceeds 16 MiB, or is neither text nor bytes: remove it"
-                                + " from the server and restart the connector");
+            if (kamelet.review("endpoint").has("mapJmsMessage")) {
+                return JmsRecord.of(plugin, topic, get(message, "getBody"));
             }
-            return value;
+            String name = (String) get(message, "getHeader", FileClaims.NAME_HEADER);
+            try (var body = (InputStream) get(message, "getBody", InputStream.class)) {
+                byte[] value = body.readNBytes(MAX_VALUE_BYTES + 1);
+                if (value.length > MAX_VALUE_BYTES) {
+                    throw new IllegalStateException(
+                            "the file "
+                                    + name
+                                    + " exceeds 16 MiB: remove it and restart the connector");
+                }
+                return new SourceRecord(
+                        topic, -1, -1, name.getBytes(UTF_8), value, List.of(), null);
+            }
         }
+    }
+
+    /** Returns true if a JMS client could not decode a message while it received it. */
+    private static boolean isAboutContent(Throwable thrown) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CharacterCodingException
+                    || cause.getClass().getName().equals("jakarta.jms.MessageFormatException")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private final class Task implements SourceTask {
@@ -181,7 +186,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         public void start(Map<String, String> positions) throws Exception {
             receiver = new Receiver(context.settings().text(TOPIC));
             route = new CamelRoute(plugin);
-            route.start(kamelet, context.settings(), receiver.beans());
+            route.start(kamelet, context.settings(), receiver.beans(context.plugin().random()));
         }
 
         @Override

@@ -18,9 +18,20 @@ import java.util.stream.IntStream;
 final class Reflection {
     private Reflection() {}
 
-    /** Implements all methods of an interface. */
-    interface Handler {
+    /** Implements all methods of an interface, which return nothing. */
+    interface Handler extends Methods {
         void handle(Object[] arguments) throws Exception;
+
+        @Override
+        default @Nullable Object invoke(String method, Object[] arguments) throws Exception {
+            handle(arguments);
+            return null;
+        }
+    }
+
+    /** Implements the methods of an interface by their names. */
+    interface Methods {
+        @Nullable Object invoke(String method, Object[] arguments) throws Exception;
     }
 
     static Class<?> type(ConnectPlugin plugin, String name) {
@@ -59,9 +70,8 @@ final class Reflection {
                         .allMatch(i -> boxed.parameterType(i).isInstance(arguments[i]));
     }
 
-    /** Implements an interface whose methods return nothing. */
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
-    static Object implement(Class<?> type, Handler handler) {
+    static Object implement(Class<?> type, Methods methods) {
         return Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
@@ -70,10 +80,7 @@ final class Reflection {
                             case "equals" -> arguments[0] == proxy;
                             case "hashCode" -> System.identityHashCode(proxy);
                             case "toString" -> type.getSimpleName();
-                            default -> {
-                                handler.handle(arguments);
-                                yield null;
-                            }
+                            default -> methods.invoke(method.getName(), arguments);
                         });
     }
 }

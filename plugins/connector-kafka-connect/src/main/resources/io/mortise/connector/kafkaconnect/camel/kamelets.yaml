@@ -20,9 +20,8 @@ patterns:
   - &hostAndPort '[\w.-]+:\d+'
   - &address '[\w.@-]+'
   - &optionalEndpoint '(https?://[\w.-]+(:\d+)?)?'
-  # A query that begins otherwise could name a file.
-  - &sql '(?i)(INSERT|MERGE) [\w .,()=:@''*-]+'
-  - &notJson 'Json(Parse|EOF)Exception|MismatchedInputException'
+  # A query that begins otherwise could name a file. Camel would take :@ for a parameter even inside a literal.
+  - &sql '(?i)(INSERT|MERGE) (:@(?!in:)\w|[\w .,()=:*-]|''([\w .,()=@*-]|:(?!@))*+'')++'
 
 camel-artemis:
   artemis-sink:
@@ -55,6 +54,8 @@ camel-artemis:
       # By default, a message is acknowledged before its route runs.
       acknowledgementModeName: CLIENT_ACKNOWLEDGE
       disableReplyTo: true
+      # JmsRecord reads the message.
+      mapJmsMessage: false
       testConnectionOnStartup: true
       exceptionListener: '#bean:exceptionListener'
       errorHandler: '#bean:errorHandler'
@@ -110,7 +111,7 @@ camel-amqp10:
       /template/beans/1/destroyMethod: stop
       /template/beans/0/type: '#class:org.apache.qpid.jms.JmsConnectionFactory'
       /template/beans/0/properties:
-        remoteURI: '{{brokerURL}}?jms.deserializationPolicy.denyList=*'
+        remoteURI: '{{brokerURL}}?jms.deserializationPolicy.denyList=*&jms.validatePropertyNames=false'
         username: '{{?username}}'
         password: '{{?password}}'
   amqp10-source:
@@ -152,7 +153,6 @@ camel-sftp:
       tempPrefix: .
   sftp-source:
     tested: true
-    keyHeader: CamelFileName
     settings: *sftp
     set:
       /definition/properties/privateKeyUri: *privateKey
@@ -166,7 +166,8 @@ camel-sftp:
       maximumReconnectAttempts: 0
       stepwise: false
       streamDownload: true
-      delete: true
+      processStrategy: '#bean:fileClaims'
+      onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false
       maxMessagesPerPoll: 1000
       throwExceptionOnConnectFailed: true
@@ -185,23 +186,24 @@ camel-ftp:
     endpoint:
       passiveMode: true
       binary: true
+      ftpClient.controlEncoding: UTF-8
       maximumReconnectAttempts: 0
       stepwise: false
       tempPrefix: .
   ftp-source:
     tested: true
-    keyHeader: CamelFileName
     settings: *ftp
     set:
       /template/from/steps: [to: 'kamelet:sink']
     endpoint:
       passiveMode: true
       binary: true
+      ftpClient.controlEncoding: UTF-8
       maximumReconnectAttempts: 0
       stepwise: false
       # Not streamDownload: Camel would learn of a broken transfer only after the record is stored.
-      filterFile: '${file:size} <= 16777216'
-      delete: true
+      processStrategy: '#bean:fileClaims'
+      onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false
       maxMessagesPerPoll: 1000
       throwExceptionOnConnectFailed: true
@@ -249,7 +251,8 @@ camel-cassandra:
   cassandra-sink:
     tested: true
     body: text
-    rejects: *notJson
+    jsonIf: jsonPayload
+    rejects: MismatchedInputException
     settings:
       connectionHost: *name
       connectionPort: *number
@@ -311,8 +314,7 @@ camel-salesforce:
 
 camel-snowflake:
   snowflake-sink:
-    body: text
-    rejects: *notJson
+    body: row
     settings:
       instanceUrl: '[\w.-]+\.snowflakecomputing\.com'
       databaseName: *name
@@ -320,17 +322,19 @@ camel-snowflake:
       password: *secret
       query: *sql
     set:
-      /definition/properties/query/description: &query An INSERT or MERGE, in which :@NAME stands for a member of the JSON value.
+      /definition/properties/query/description: &query An INSERT or MERGE, in which :@NAME stands for a member of the JSON value. No literal may contain :@.
+      # The adapter has parsed the JSON.
+      /template/from/steps/0: &parsed {removeHeader: {name: unused}}
       /template/beans/1/properties/loginTimeout: 30
-    endpoint: &sqlEndpoint {placeholder: '@'}
+    endpoint: &sqlEndpoint {placeholder: '(?<=:)@'}
 
 camel-aws-redshift:
   aws-redshift-sink:
-    body: text
-    rejects: *notJson
+    body: row
     settings: {serverName: *name, serverPort: *number, databaseName: *name, username: *user, password: *secret, query: *sql}
     set:
       /definition/properties/query/description: *query
+      /template/from/steps/0: *parsed
       /template/beans/1/destroyMethod: close
     endpoint: *sqlEndpoint
 
@@ -339,13 +343,15 @@ camel-questdb:
   questdb-sink:
     kamelet: postgresql-sink
     tested: true
-    body: text
-    rejects: *notJson
+    body: row
+    # QuestDB converts text to both DOUBLE and DECIMAL, but neither of these to the other.
+    decimalsAsText: true
     settings: {serverName: *name, serverPort: *number, username: *user, password: *secret, query: *sql}
     set:
       /definition/title: QuestDB
       /definition/properties/serverPort/default: 8812
       /definition/properties/query/description: *query
+      /template/from/steps/0: *parsed
       /template/beans/1/destroyMethod: close
       /template/beans/1/properties/url: 'jdbc:postgresql://{{serverName}}:{{serverPort}}/qdb?socketTimeout=60'
     endpoint: *sqlEndpoint
@@ -353,13 +359,13 @@ camel-questdb:
 camel-firebird:
   firebird-sink:
     kamelet: postgresql-sink
-    body: text
-    rejects: *notJson
+    body: row
     settings: {serverName: *name, serverPort: *number, databaseName: *directory, username: *user, password: *secret, query: *sql}
     set:
       /definition/title: Firebird
       /definition/properties/serverPort/default: 3050
       /definition/properties/query/description: *query
+      /template/from/steps/0: *parsed
       /template/beans/1/destroyMethod: close
       /template/beans/1/properties/url: 'jdbc:firebird://{{serverName}}:{{serverPort}}/{{databaseName}}?encoding=UTF8&soTimeout=60000'
       /template/beans/1/properties/driverClassName: org.firebirdsql.jdbc.FBDriver
@@ -368,13 +374,13 @@ camel-firebird:
 camel-sap-hana:
   sap-hana-sink:
     kamelet: postgresql-sink
-    body: text
-    rejects: *notJson
+    body: row
     settings: {serverName: *name, serverPort: *number, username: *user, password: *secret, query: *sql}
     set:
       /definition/title: SAP HANA
       /definition/properties/serverPort/default: 30015
       /definition/properties/query/description: *query
+      /template/from/steps/0: *parsed
       /template/beans/1/destroyMethod: close
       /template/beans/1/properties/url: 'jdbc:sap://{{serverName}}:{{serverPort}}'
       /template/beans/1/properties/driverClassName: com.sap.db.jdbc.Driver
@@ -383,13 +389,13 @@ camel-sap-hana:
 camel-trino:
   trino-sink:
     kamelet: postgresql-sink
-    body: text
-    rejects: *notJson
+    body: row
     settings: {serverName: *name, serverPort: *number, username: *user, password: *optionalSecret, query: *sql}
     set:
       /definition/title: Trino
       /definition/properties/serverPort/default: 8080
       /definition/properties/query/description: *query
+      /template/from/steps/0: *parsed
       /template/beans/1/destroyMethod: close
       /template/beans/1/properties/url: 'jdbc:trino://{{serverName}}:{{serverPort}}'
       /template/beans/1/properties/driverClassName: io.trino.jdbc.TrinoDriver

@@ -217,6 +217,10 @@ export function PolicyForm({ kind = "policies", edited }: { kind?: "policies" | 
     form.pattern === edited?.pattern && form.applyTo === edited.applyTo && Number(form.priority) === edited.priority;
   const isHarmless = (pair: Pair) => sameQueues && (isUnchanged(pair) || Number(pair[1]) >= Number(before[pair[0]]));
   const discarding = pairs.filter((it) => DISCARDING_KEYS.includes(it[0]) && !isHarmless(it)).map(([name]) => name);
+  if (edited && !sameQueues) discarding.push("the limits of other policies");
+  for (const name of ["overflow", "dead-letter-exchange"])
+    if (name in before && !pairs.some((it) => it[0] === name && isUnchanged(it)))
+      discarding.push(`the change of ${name}`);
   const save = async () => {
     if (!edited && (await stored(kind)).some((it) => it.name === form.name))
       throw new Error(`The policy ${form.name} exists already. Edit it instead.`);

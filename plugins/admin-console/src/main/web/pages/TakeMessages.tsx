@@ -6,7 +6,7 @@ import { change, path, request } from "../api/client";
 import { brokersQueueName, clientsQueueName } from "../api/topology";
 import { plural } from "../text/format";
 import { FormDialog } from "../ui/dialogs";
-import { Input, useForm } from "../ui/fields";
+import { Checkbox, Input, useForm } from "../ui/fields";
 import { Note } from "../ui/layout";
 import { Named } from "../ui/Name";
 import { Text } from "../ui/Text";
@@ -22,13 +22,14 @@ const taken = (result: Result) => plural(result.moved ?? result.discarded ?? 0, 
 
 /** Moves or discards ready messages. Nothing happens before the preview of exactly these choices was shown. */
 export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean }) {
-  const [form, field] = useForm({ to: "", limit: "", before: "" });
+  const [form, field] = useForm({ to: "", limit: "", before: "", force: "" });
   const [preview, setPreview] = useState<{ of: object; result: Result }>();
   const result = preview?.of === form ? preview.result : undefined;
   const submit = async () => {
     const resource = moves ? path`/queues/${queue}/move` : path`/queues/${queue}/discard`;
     const body = {
       to: moves ? brokersQueueName(form.to) : undefined,
+      force: form.force ? true : undefined,
       limit: form.limit ? Number(form.limit) : undefined,
       before: form.before ? new Date(form.before).getTime() : undefined,
     };
@@ -55,6 +56,13 @@ export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean 
         <Input label="At most" digits placeholder="all" {...field("limit")} />
         <Input label="Published before" type="datetime-local" {...field("before")} />
       </div>
+      {moves && (
+        <Checkbox
+          label="Force: also if messages can be lost or delivered twice"
+          checked={!!form.force}
+          onChange={(checked) => field("force").onChange(checked ? "yes" : "")}
+        />
+      )}
       {result && (
         <Note tone="warning">
           <p>

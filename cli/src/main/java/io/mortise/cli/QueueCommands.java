@@ -254,9 +254,21 @@ final class QueueCommands {
                 description = "The queue that receives them.")
         private String target = "";
 
+        @Option(
+                names = "--force",
+                description =
+                        "Accepts that messages can be lost in that queue, or also reach consumers"
+                                + " of this one.")
+        private boolean force;
+
         @Override
         void run(ControlClient broker) {
-            send(broker, "move", selection().put("to", target), "moved", "moved");
+            send(
+                    broker,
+                    "move",
+                    selection().put("to", target).put("force", force),
+                    "moved",
+                    "moved");
         }
     }
 

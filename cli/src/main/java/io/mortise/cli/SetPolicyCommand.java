@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The {@code exchange set-policy} command, which creates a policy or changes it in place. */
@@ -33,6 +34,9 @@ final class SetPolicyCommand extends BrokerCommand {
                     "expires",
                     "max-age",
                     "delivery-limit");
+
+    /** The keys that keep the messages beyond a limit. */
+    private static final List<String> SAFEGUARDS = List.of("overflow", "dead-letter-exchange");
 
     @Parameters(paramLabel = "NAME")
     private String name = "";
@@ -77,7 +81,10 @@ final class SetPolicyCommand extends BrokerCommand {
     @Override
     void run(ControlClient broker) {
         String path = operator ? "/topology/operatorPolicies" : "/topology/policies";
-        ObjectNode before = find(broker, path);
+        Map<String, ObjectNode> others = policies(broker, path);
+        ObjectNode before =
+                Objects.requireNonNullElseGet(
+                        others.remove(name), ControlClient.MAPPER::createObjectNode);
         if (before.isEmpty() && pattern == null) {
             throw CommandFailure.refused(
                     "there is no policy '"
@@ -98,7 +105,22 @@ final class SetPolicyCommand extends BrokerCommand {
         definition.remove(removed);
         TypedValues.putAll(settings, definition);
         List<String> stricter =
-                LIMITS.stream().filter(it -> mayDiscard(it, before, after)).toList();
+                new ArrayList<>(
+                        LIMITS.stream().filter(it -> mayDiscard(it, before, after)).toList());
+        for (String key : SAFEGUARDS) {
+            JsonNode old = before.path("definition").path(key);
+            if (!old.isMissingNode() && !old.equals(definition.path(key))) {
+                stricter.add("the change of " + key);
+            }
+        }
+        if (!before.isEmpty() && !sameQueues(before, after)) {
+            others.forEach(
+                    (other, policy) -> {
+                        if (LIMITS.stream().anyMatch(policy.path("definition")::has)) {
+                            stricter.add("the limits of policy '" + Printable.line(other) + "'");
+                        }
+                    });
+        }
         if (!stricter.isEmpty() && !force) {
             throw CommandFailure.refused(
                     "with %s, the matching queues can lose messages that they hold now; see 'mortise queue list', and add --force to accept that"
@@ -115,28 +137,28 @@ final class SetPolicyCommand extends BrokerCommand {
     private static boolean mayDiscard(String key, JsonNode before, JsonNode after) {
         JsonNode old = before.path("definition").path(key);
         JsonNode next = after.path("definition").path(key);
-        boolean sameQueues =
-                Stream.of("pattern", "applyTo", "priority")
-                        .allMatch(it -> before.path(it).asText().equals(after.path(it).asText()));
         boolean notLower =
                 old.isNumber() && next.isNumber()
                         ? next.asLong() >= old.asLong()
                         : old.equals(next);
-        return !next.isMissingNode() && !(sameQueues && notLower);
+        return !next.isMissingNode() && !(sameQueues(before, after) && notLower);
     }
 
-    /** Returns an empty object if the policy does not exist. */
-    private ObjectNode find(ControlClient broker, String path) {
+    private static boolean sameQueues(JsonNode before, JsonNode after) {
+        return Stream.of("pattern", "applyTo", "priority")
+                .allMatch(it -> before.path(it).asText().equals(after.path(it).asText()));
+    }
+
+    private static Map<String, ObjectNode> policies(ControlClient broker, String path) {
+        Map<String, ObjectNode> policies = new LinkedHashMap<>();
         for (JsonNode page = broker.get(path);
                 ;
                 page = broker.get(path + "?after=" + encoded(text(page, "next")))) {
             for (JsonNode policy : page.path("objects")) {
-                if (text(policy, "name").equals(name)) {
-                    return (ObjectNode) policy;
-                }
+                policies.put(text(policy, "name"), (ObjectNode) policy);
             }
             if (text(page, "next").isEmpty()) {
-                return ControlClient.MAPPER.createObjectNode();
+                return policies;
             }
         }
     }

@@ -29,8 +29,9 @@ public interface ConsumerGroupChanges extends ConsumerGroups {
     CompletionStage<Void> deleteGroup(TenantId tenant, String name);
 
     /**
-     * Creates a group with positions. If a group of that name exists, this is like {@link
-     * #moveGroup}. By default, the stage fails with {@code UNSUPPORTED}.
+     * Creates a group with positions. The caller checks that it does not exist; if {@link #group}
+     * can miss a group, the stage must fail with {@code RESOURCE_EXISTS}. By default, the stage
+     * fails with {@code UNSUPPORTED}.
      */
     default CompletionStage<Void> createGroup(
             TenantId tenant, String name, List<Position> positions) {

@@ -185,4 +185,19 @@ class GroupsTest {
                 .contains("kept")
                 .doesNotContain("dropped");
     }
+
+    @Test
+    void aGroupIsNotCreatedOverOneThatIsStillLoading(@TempDir Path folder) throws Exception {
+        try (var first = new LiveApi(folder)) {
+            first.post("/topics", "{'name': 'loaded'}");
+            first.post("/messages", "{'topic': 'loaded', 'value': 'unread'}");
+            first.post("/groups/old/create", "{'to': 'earliest', 'topic': 'loaded'}");
+        }
+        try (var second = new LiveApi(folder)) {
+            second.refused(
+                    409, "POST", "/groups/old/create", "{'to': 'latest', 'topic': 'loaded'}");
+
+            assertThat(second.get("/groups/old").path("lag").asInt()).isOne();
+        }
+    }
 }

@@ -231,6 +231,64 @@ class QueuesTest {
     }
 
     @Test
+    void aMoveEndsAtTheLimitOfItsTarget() throws Exception {
+        api.command(0, "queue", "create", "long");
+        api.command(0, "queue", "create", "short", "--argument", "x-max-length=3");
+        api.command(0, "queue", "create", "narrow", "--argument", "x-max-length-bytes=1");
+        publish("short", "own");
+        publish("long", "1", "2", "3", "44", "5");
+
+        assertThat(
+                        api.post("/queues/long/move", "{'to': 'short', 'preview': true}")
+                                .path("moved")
+                                .asInt())
+                .isEqualTo(2);
+        assertThat(
+                        api.post("/queues/long/move", "{'to': 'short'}")
+                                .path("skippedBecause")
+                                .toString())
+                .contains("queue 'short' is full");
+        api.post("/queues/long/move", "{'to': 'narrow'}");
+
+        assertThat(values("/queues/short")).containsExactly("own", "1", "2");
+        assertThat(values("/queues/narrow")).containsExactly("3");
+        assertThat(values("/queues/long")).containsExactly("44", "5");
+    }
+
+    @Test
+    void onlyForceMovesWhatCouldBeLostOrRepeated() throws Exception {
+        api.command(0, "queue", "create", "safe");
+        api.command(0, "queue", "create", "fleeting", "--argument", "x-message-ttl=0");
+        api.command(0, "queue", "create", "log", "--argument", "x-queue-type=stream");
+        channel.queueDeclare("private", false, true, false, null);
+        channel.basicConsume("fleeting", true, (_, _) -> {}, _ -> {});
+        publish("safe", "1");
+
+        api.refused(409, "POST", "/queues/safe/move", "{'to': 'fleeting'}");
+        api.refused(409, "POST", "/queues/safe/move", "{'to': 'private'}");
+        api.refused(409, "POST", "/queues/fleeting/move", "{'to': 'safe'}");
+        api.refused(400, "POST", "/queues/log/move", "{'to': 'safe'}");
+        api.refused(400, "POST", "/queues/log/discard", "{'limit': 1}");
+        assertThat(api.command(0, "queue", "move", "safe", "--to", "private", "--force"))
+                .isEqualTo("moved 1\n");
+    }
+
+    @Test
+    void onlyForceLeavesQueuesToThePolicyOfAnother() {
+        String set = "exchange set-policy ";
+        api.command(0, (set + "low --pattern ^p- --set max-length=5 --force").split(" "));
+        api.command(
+                0,
+                (set + "high --pattern ^p-big --priority 5 --set overflow=reject-publish")
+                        .split(" "));
+
+        assertThat(api.command(1, (set + "high --pattern ^p-bigger").split(" ")))
+                .contains("policy 'low'");
+        assertThat(api.command(1, (set + "high --set overflow=drop-head").split(" ")))
+                .contains("overflow");
+    }
+
+    @Test
     void aPartOfAQueueIsPurgedAndOnlyForceDeletesTheRest() throws Exception {
         api.command(0, "queue", "create", "partial");
         publish("partial", "1", "2", "3");

@@ -9,6 +9,7 @@ import io.mortise.kernel.load.LoadSampler.QueueSample;
 import io.mortise.kernel.node.Finding;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.runtime.Clock;
 
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ public final class QueueTrends {
                                 "its consumers hold %d messages and finish none; %d more wait"
                                         .formatted(counts.inFlight(), counts.ready()),
                                 trend.stuckNanos(now)));
-            } else if (trend.growingNanos(now) >= 0) {
+            } else if (trend.growingNanos(now) >= 0 && !isDelayQueue(queue, counts)) {
                 found.add(
                         finding(
                                 GROWING,
@@ -103,6 +104,12 @@ public final class QueueTrends {
         trends = next;
         findings = found;
         stuck = stuckNow;
+    }
+
+    /** Returns true for a queue whose messages wait to expire into a dead letter exchange. */
+    private static boolean isDelayQueue(NamedQueue queue, NamedQueue.Estimates counts) {
+        QueueOptions options = queue.spec().options();
+        return options.messageTtlMillis() >= 0 && options.keepsDead() && counts.inFlight() == 0;
     }
 
     private Finding finding(Finding.Kind kind, NamedQueue queue, String cause, long lastedNanos) {

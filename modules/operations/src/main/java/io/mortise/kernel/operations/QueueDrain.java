@@ -7,6 +7,7 @@ import io.mortise.kernel.admin.AdministeredQueue;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.kernel.queue.WaitingMessages.Run;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.StoredMessage;
 
@@ -37,6 +38,16 @@ final class QueueDrain {
          *     stage fails with a {@link RefusedException}
          */
         CompletionStage<Void> dispose(StoredMessage message);
+
+        /** Returns true if all further messages would be skipped. */
+        default boolean hasEnded() {
+            return false;
+        }
+    }
+
+    /** Returns the stage with which a disposal leaves a message in the queue. */
+    static CompletionStage<Void> skipped(String reason) {
+        return CompletableFuture.failedFuture(new RefusedException(Reason.INVALID_REQUEST, reason));
     }
 
     private record Sent(Run run, long offset, CompletableFuture<Void> durable) {}
@@ -69,7 +80,7 @@ final class QueueDrain {
      */
     Map<String, Object> run(String member, long limit, long beforeMillis, Disposal disposal) {
         var scan = new QueueScan(waiting, browser);
-        while (removed < limit) {
+        while (removed < limit && !disposal.hasEnded()) {
             List<Run> runs = scan.next((int) Math.min(MAX_UNDER_WAY, limit - removed));
             if (runs.isEmpty()) {
                 break;

@@ -15,7 +15,6 @@ import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolQueues.Death;
 import io.mortise.spi.security.Operation;
@@ -23,10 +22,7 @@ import io.mortise.spi.security.ResourceType;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 
 /**
  * The routes below {@code /queues} that take messages out of a queue. They require only the right
@@ -90,18 +86,19 @@ final class QueueRemovalRoutes {
                 message -> {
                     Death death = source.deathOf(message);
                     if (death == null) {
-                        return skip("it is not a dead letter");
+                        return QueueDrain.skipped("it is not a dead letter");
                     }
                     return call.allows(Operation.WRITE, ResourceType.QUEUE, death.queue())
                             ? protocol.replay(call.tenant(), message)
-                            : skip("the caller may not write to queue '" + death.queue() + "'");
+                            : QueueDrain.skipped(
+                                    "the caller may not write to queue '" + death.queue() + "'");
                 });
     }
 
     private Object move(AdminCall call) {
         AdministeredQueue source = source(call);
         call.query();
-        AdminCall.Body body = call.body("to", "limit", "before", "preview");
+        AdminCall.Body body = call.body("to", "limit", "before", "preview", "force");
         Selection selection = Selection.of(body);
         if (source.isShared()) {
             throw AdminCall.invalid("the messages of a shared subscription cannot be moved");
@@ -112,19 +109,26 @@ final class QueueRemovalRoutes {
         if (target.queue().equals(source.queue()) || !protocol.equals(target.protocol())) {
             throw AdminCall.invalid("'to' must name another queue of the same protocol");
         }
-        Predicate<StoredMessage> readable = QueuePreview.readable(call, source);
+        requireNoStream(call, source);
+        String risk = body.flag("force") ? null : QueueMove.risk(source, target);
+        if (risk != null) {
+            throw new RefusedException(Reason.IN_USE, risk + "; force the move to accept that");
+        }
         return drain(
                 source,
                 "moved",
                 selection,
-                message -> {
-                    if (!readable.test(message)) {
-                        return skip("the caller may not read it");
-                    }
-                    return selection.preview()
-                            ? completedFuture(null)
-                            : protocol.copy(call.tenant(), message, target.description().name());
-                });
+                new QueueMove(
+                        protocol,
+                        target,
+                        QueuePreview.readable(call, source),
+                        selection.preview()));
+    }
+
+    private void requireNoStream(AdminCall call, AdministeredQueue queue) {
+        if (protocols.topicOfQueue(call.tenant(), queue.queue().spec().name()) != null) {
+            throw AdminCall.invalid("messages leave a stream only through its retention");
+        }
     }
 
     private Object discard(AdminCall call) {
@@ -134,6 +138,7 @@ final class QueueRemovalRoutes {
         if (!body.has("limit") && !body.has("before") && !body.flag("preview")) {
             throw AdminCall.invalid("give 'limit' or 'before', or purge the whole queue");
         }
+        requireNoStream(call, source);
         return drain(source, "discarded", Selection.of(body), _ -> completedFuture(null));
     }
 
@@ -180,9 +185,5 @@ final class QueueRemovalRoutes {
                             .formatted(action, queue.description().name()));
         }
         return protocol;
-    }
-
-    private static CompletionStage<Void> skip(String reason) {
-        return CompletableFuture.failedFuture(new RefusedException(Reason.INVALID_REQUEST, reason));
     }
 }

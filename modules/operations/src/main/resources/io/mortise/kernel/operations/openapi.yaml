@@ -853,7 +853,7 @@ paths:
       operationId: moveQueueMessages
       tags: [queues]
       summary: Move ready messages to another AMQP queue
-      description: A message is removed once its copy is durable. Needs `read` on this queue and `write` on the other.
+      description: A message is removed once its copy is durable. The move ends when the other queue is full. Needs `read` on this queue and `write` on the other.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -864,6 +864,7 @@ paths:
               required: [to]
               properties:
                 to: {type: string, description: The name of the other queue}
+                force: {type: boolean, description: 'Also if this queue has consumers, or the other one is not durable or lets messages expire'}
                 limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, from the head of the queue'}
                 before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
                 preview: {type: boolean, description: Count the messages without changing anything}

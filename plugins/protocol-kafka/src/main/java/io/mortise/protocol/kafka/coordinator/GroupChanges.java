@@ -121,12 +121,17 @@ public final class GroupChanges {
                                                 it.offset(),
                                                 it.metadata()))
                         .toList();
-        return groups.fetchOffsets(
-                        GroupListing.client(ApiKeys.OFFSET_FETCH),
-                        new OffsetFetchRequestGroup().setGroupId(name).setTopics(null),
-                        false)
+        return fetchOffsets(groups, name)
                 .thenAccept(present -> requireReplaceable(name, present, offsets))
                 .thenCompose(_ -> commitAll(groups, tenant, name, commits));
+    }
+
+    private static CompletionStage<OffsetFetchResponseGroup> fetchOffsets(
+            Groups groups, String name) {
+        return groups.fetchOffsets(
+                GroupListing.client(ApiKeys.OFFSET_FETCH),
+                new OffsetFetchRequestGroup().setGroupId(name).setTopics(null),
+                false);
     }
 
     private static void requireReplaceable(
@@ -199,8 +204,19 @@ public final class GroupChanges {
                                         Reason.NOT_READY,
                                         "the group coordinator is starting; try again");
                             }
-                            return commit(groups, tenant, name, positions);
+                            return fetchOffsets(groups, name)
+                                    .thenAccept(present -> requireNoOffsets(name, present))
+                                    .thenCompose(_ -> commit(groups, tenant, name, positions));
                         });
+    }
+
+    /** The caller cannot have seen a group while the coordinator was loading. */
+    private static void requireNoOffsets(String name, OffsetFetchResponseGroup present) {
+        check(name, present.errorCode());
+        if (!present.topics().isEmpty()) {
+            throw new RefusedException(
+                    Reason.RESOURCE_EXISTS, "group '" + name + "' exists already");
+        }
     }
 
     /** See {@link ConsumerGroupChanges#deletePositions}. */

@@ -157,6 +157,10 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
         lastForce = new Force(index, clock.nanoTime());
+        RaftLog log = raftLog;
+        if (log != null) {
+            SegmentChecksums.attach(log);
+        }
         try {
             sync.forceNewSegment();
             return CompletableFuture.completedFuture(null);

@@ -8,6 +8,7 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 import java.util.Collection;
@@ -24,19 +25,23 @@ import java.util.function.Supplier;
 public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
 
-    private static final LongCounter COUNTER =
-            new LongCounter() {
-                @Override
-                public void inc(long amount) {}
+    private static final LongCounter COUNTER = new Counter(() -> {});
+    private static final LongCounter ENTRIES = new Counter(SegmentChecksums::beforeEntry);
 
-                @Override
-                public void dec(long amount) {}
+    private record Counter(Runnable onIncrement) implements LongCounter {
+        @Override
+        public void inc(long amount) {
+            onIncrement.run();
+        }
 
-                @Override
-                public long getCount() {
-                    return 0;
-                }
-            };
+        @Override
+        public void dec(long amount) {}
+
+        @Override
+        public long getCount() {
+            return 0;
+        }
+    }
 
     private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
         @Override
@@ -46,7 +51,9 @@ public final class NoMetrics extends MetricRegistries {
 
         @Override
         public LongCounter counter(String name) {
-            return COUNTER;
+            return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_APPEND_ENTRY_COUNT)
+                    ? ENTRIES
+                    : COUNTER;
         }
 
         @Override

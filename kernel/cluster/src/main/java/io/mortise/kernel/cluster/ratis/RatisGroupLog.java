@@ -399,7 +399,7 @@ public final class RatisGroupLog implements GroupLog {
         }
     }
 
-    private RaftLog openLog() throws IOException {
+    RaftLog openLog() throws IOException {
         Running now = running;
         if (now == null || !now.machine().hasStarted()) {
             throw new IOException("its Raft log is not open");

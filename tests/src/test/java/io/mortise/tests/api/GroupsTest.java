@@ -192,12 +192,17 @@ class GroupsTest {
             first.post("/topics", "{'name': 'loaded'}");
             first.post("/messages", "{'topic': 'loaded', 'value': 'unread'}");
             first.post("/groups/old/create", "{'to': 'earliest', 'topic': 'loaded'}");
+            first.command(0, "tenant", "create", "acme");
+            first.post("/topics?tenant=acme", "{'name': 'own'}");
+            first.post("/groups/quiet/create?tenant=acme", "{'to': 'earliest', 'topic': 'own'}");
         }
         try (var second = new LiveApi(folder)) {
             second.refused(
                     409, "POST", "/groups/old/create", "{'to': 'latest', 'topic': 'loaded'}");
 
             assertThat(second.get("/groups/old").path("lag").asInt()).isOne();
+            second.await(
+                    "/groups?tenant=acme", it -> it.findValuesAsText("name").contains("quiet"));
         }
     }
 }

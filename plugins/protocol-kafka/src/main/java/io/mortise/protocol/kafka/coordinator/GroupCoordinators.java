@@ -91,10 +91,9 @@ public final class GroupCoordinators implements AutoCloseable {
         return starting.getOrDefault(tenant, CompletableFuture.completedFuture(null));
     }
 
-    /** Returns the tenant's coordinator, or null if it is not running. */
-    synchronized @Nullable Groups running(TenantId tenant) {
-        TenantGroups groups = started.get(tenant);
-        return groups == null ? null : groups.groups();
+    /** Like {@link #find}, but starts no coordinator for a tenant that has never had groups. */
+    @Nullable Groups running(TenantId tenant) {
+        return context.broker().topics().find(tenant, OFFSETS_TOPIC) == null ? null : find(tenant);
     }
 
     private void start(TenantId tenant) {

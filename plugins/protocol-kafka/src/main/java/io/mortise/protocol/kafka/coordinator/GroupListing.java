@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists and describes groups for the broker's administration API. Never starts a coordinator. */
+/** Lists and describes groups for the broker's administration API. */
 public final class GroupListing implements ConsumerGroups {
     private final GroupCoordinators coordinators;
 

@@ -220,7 +220,7 @@ final class QueueCommands {
         final ObjectNode selection() {
             Instant time = before == null ? null : Moment.parse(before);
             if (before != null && time == null) {
-                throw CommandFailure.misused("--before '" + before + "' " + Moment.EXPECTED);
+                throw CommandFailure.misused("--before '" + before + "' is " + Moment.EXPECTED);
             }
             return ControlClient.MAPPER
                     .createObjectNode()

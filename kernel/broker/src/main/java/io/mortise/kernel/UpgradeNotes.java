@@ -139,7 +139,7 @@ final class UpgradeNotes {
         this.image = image;
     }
 
-    /** Returns the lines to print, or none unless the data is of an earlier release. */
+    /** Returns the lines to print, or none if the data is of this release. */
     static List<String> of(BrokerConfig config, Path data) {
         int version;
         DiskFileLayer files;
@@ -147,16 +147,19 @@ final class UpgradeNotes {
             files = DiskFileLayer.existing(data);
             version = DataDirectory.formatVersion(files, data.toString());
         } catch (IOException | RuntimeException _) {
-            return List.of(); // The start creates a missing directory, and reports an unusable one.
+            return noData(data);
         }
         if (version == 0 || version >= DataDirectory.FORMAT_VERSION) {
-            return List.of();
+            return version == 0 ? noData(data) : List.of();
         }
         List<String> lines = new ArrayList<>();
         lines.add(
                 data
                         + " is of an earlier release. Read these notes in the manual, below"
                         + " docs/administration:");
+        if (version == 1) {
+            lines.add("  upgrading-from-first-releases.md: if the data is of 0.4.0 or earlier");
+        }
         if (version < FIRST_DIVIDED_VERSION) {
             lines.add("  upgrading-from-older-releases.md: the data is of 0.6.0 or earlier");
         }
@@ -176,6 +179,10 @@ final class UpgradeNotes {
                                                     + " read here"));
         }
         return lines;
+    }
+
+    private static List<String> noData(Path data) {
+        return List.of("no data can be read in " + data + ", so no upgrade notes are selected");
     }
 
     private void select(List<Note> notes, List<String> lines) {

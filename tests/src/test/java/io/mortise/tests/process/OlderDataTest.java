@@ -114,6 +114,7 @@ class OlderDataTest {
     @Test
     void theCheckNamesTheUpgradeNotesThatApplyAndChangesNothing() throws Exception {
         try (var old = new BrokerProcess(directory)) {
+            assertThat(old.launcher("config", "check")).contains("no data can be read");
             FixtureFiles.unzip(KEPT.resolve("0.8.0.zip"), old.data());
             List<Path> files = FixtureFiles.namesIn(old.data());
 

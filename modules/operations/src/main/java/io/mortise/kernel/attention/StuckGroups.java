@@ -49,7 +49,7 @@ public final class StuckGroups {
                     "group-stuck",
                     0,
                     "Start or correct its consumers, skip records with 'mortise group reset', or"
-                            + " delete the group");
+                        + " use 'mortise group delete-offsets' if it no longer reads the topic");
 
     /** Longer than the 30 s at which Kafka Streams commits. */
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(44);

@@ -100,7 +100,7 @@ public final class WireClient implements AutoCloseable {
         try {
             for (int next = input.read(); next >= 0; next = input.read()) {
                 if (next == '\n') {
-                    return line.toString(UTF_8).strip();
+                    return line.toString(UTF_8).stripTrailing();
                 }
                 line.write(next);
             }

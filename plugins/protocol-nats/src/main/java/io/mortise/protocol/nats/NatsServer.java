@@ -75,12 +75,11 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
 
     /** Always asks for a login, because some clients would otherwise omit their credentials. */
     private byte[] info(boolean tls) {
-        return
-"""
+        return """
         INFO {"server_id":"%s","server_name":"mortise","version":"%s","proto":1,\
-        "headers":true,"auth_required":true,"tls_required":%s,"max_payload":%s,\
-"client_id":%s}\r
-"""
+        "headers":true,"auth_required":true,"tls_required":%s,\
+        "max_payload":%s,"client_id":%s}\r
+        """
                 .formatted(
                         broker().clusterId(),
                         COMPATIBLE_VERSION,

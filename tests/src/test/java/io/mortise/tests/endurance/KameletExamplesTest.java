@@ -62,6 +62,13 @@ class KameletExamplesTest {
             large.delete();
             assertThat(sftp.read(large.name())).hasSize(1);
 
+            var linked = new Pipeline(broker, files, "linked", sftp, sftp.port());
+            Path link = sftp.folder.resolve(linked.name()).resolve("link");
+            Files.createSymbolicLink(link, Path.of("../outside"));
+            awaitError(linked, "is a symbolic link");
+            linked.delete();
+            assertThat(link).isSymbolicLink();
+
             String otherKey = Files.readString(Path.of(sftp.generateKey("other") + ".pub"));
             sftp.sinkSettings()
                     .put("knownHosts", "[127.0.0.1]:" + sftp.port() + " " + otherKey.strip());

@@ -71,6 +71,10 @@ final class FileClaims implements Reflection.Methods {
         if (UNSAFE.matcher(name).find()) {
             return refuse(name, "has a name that contains \\ / * ? or is not UTF-8: rename it");
         }
+        if (isLink(get(file, "getFile"))) {
+            return refuse(
+                    name, "is a symbolic link, which could lead out of the folder: remove it");
+        }
         if ((long) get(file, "getFileLength") > KameletSource.MAX_VALUE_BYTES) {
             return refuse(name, "exceeds 16 MiB: remove it");
         }
@@ -88,13 +92,22 @@ final class FileClaims implements Reflection.Methods {
         return change(operations, "rename", path, claimed);
     }
 
+    private static boolean isSftp(Object entry) {
+        return entry.getClass().getSimpleName().startsWith("Sftp");
+    }
+
+    private static boolean isLink(Object entry) throws Exception {
+        return isSftp(entry)
+                ? (boolean) get(get(get(entry, "getRemoteFile"), "getAttrs"), "isLink")
+                : (boolean) get(entry, "isSymbolicLink");
+    }
+
     private Set<String> unfinished(Object operations, Object endpoint) throws Exception {
         if (unfinished == null) {
             Set<String> found = new HashSet<>();
             Object folder = get(get(endpoint, "getConfiguration"), "getDirectory");
             for (Object entry : (Object[]) get(operations, "listFiles", folder)) {
-                boolean isSftp = entry.getClass().getSimpleName().startsWith("Sftp");
-                String name = (String) get(entry, isSftp ? "getFilename" : "getName");
+                String name = (String) get(entry, isSftp(entry) ? "getFilename" : "getName");
                 if (!original(name).equals(name)) {
                     found.add(original(name));
                 }

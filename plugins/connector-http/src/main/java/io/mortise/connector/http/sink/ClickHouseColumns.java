@@ -26,7 +26,10 @@ final class ClickHouseColumns {
     private static final Pattern TYPE =
             Pattern.compile("(?:Array\\(|LowCardinality\\(|Nullable\\()*(\\w+).*");
     private static final Pattern INTEGER_TYPE = Pattern.compile("(U?)Int(\\d+)");
-    private static final Pattern INTEGER = Pattern.compile("[-+]?\\d{1,80}");
+
+    /** More than the digits of a 256-bit integer. */
+    private static final int MAX_INTEGER_LENGTH = 80;
+
     private static final Pattern UUID =
             Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
     private static final Pattern EPOCH = Pattern.compile("\\d{9,19}(\\.\\d+)?");
@@ -69,11 +72,24 @@ final class ClickHouseColumns {
     }
 
     private static boolean fits(String text, boolean signed, int bits) {
-        if (!INTEGER.matcher(text).matches()) {
+        if (!isInteger(text)) {
             return false;
         }
-        var value = new BigInteger(text);
+        var value =
+                text.length() < 19
+                        ? BigInteger.valueOf(Long.parseLong(text))
+                        : new BigInteger(text);
         return signed ? value.bitLength() < bits : value.signum() >= 0 && value.bitLength() <= bits;
+    }
+
+    private static boolean isInteger(String text) {
+        int first = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
+        for (int i = first; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return text.length() > first && text.length() <= MAX_INTEGER_LENGTH;
     }
 
     private static boolean isTime(String text, int firstYear, int lastYear) {

@@ -18,7 +18,7 @@ run_java() { # LIBS HEAP CLASS ARGS...
 }
 
 fetch() { # LIBS
-    [ -f "$1/.fetched-$version" ] && [ -f "$1/kafka-streams-$version.jar" ] && return 0
+    [ -f "$1/.fetched-$version" ] && [ -f "$1/connect-mirror-$version.jar" ] && return 0
     mkdir -p "$1"
     local work
     work=$(mktemp -d)
@@ -30,6 +30,7 @@ fetch() { # LIBS
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>$version</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>$version</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>$version</version></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>$version</version></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.4</version></dependency>
   </dependencies>
 </project>

@@ -213,6 +213,8 @@ plugins:
 #    responseInformation: "responses/{client_id}" # the prefix of response topics, sent to clients that request it
 #    sharedStrategy: round_robin     # how a shared subscription selects a member; or sticky, hash_clientid, hash_topic
 #    sharedGroupStrategies: "billing=hash_clientid, standby=sticky" # an example of strategies for single groups
+#    topicRewrite: "all old/# ^old/(.+)$ factory/$1" # an example; see docs/administration/topic-rewriting.md
+#    autoSubscribe: "commands/${clientid} qos=1" # an example of a subscription that every client gets
 #  storage-s3:                       # an example for remoteStorage.store: s3
 #    endpoint: http://minio:9000
 #    bucket: mortise

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt;
 
+import io.mortise.protocol.mqtt.rules.TopicRules;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
@@ -22,7 +23,7 @@ public final class MqttProtocol
     @Override
     public Protocol start(ProtocolContext context) {
         MqttSettings settings = MqttSettings.from(context.config());
-        MqttServer server = new MqttServer(context, settings);
+        MqttServer server = new MqttServer(context, settings, TopicRules.from(context.config()));
         ListenerSpec spec =
                 new ListenerSpec(
                         LISTENER, PORT, new MqttDetector(), settings.connectTimeoutSeconds());

@@ -4,8 +4,12 @@ package io.mortise.protocol.mqtt;
 
 import io.mortise.connections.ServedLoops;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
+import io.mortise.protocol.mqtt.handler.AutoSubscriber;
 import io.mortise.protocol.mqtt.handler.LoopHandlers;
 import io.mortise.protocol.mqtt.handler.MqttChannelHandler;
+import io.mortise.protocol.mqtt.handler.RewriteHandler;
+import io.mortise.protocol.mqtt.handler.RuleFailures;
+import io.mortise.protocol.mqtt.rules.TopicRules;
 import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
@@ -26,6 +30,9 @@ import java.util.Map;
 final class MqttServer implements Protocol, TopicNaming, ConnectionHandover {
     private final ProtocolContext context;
     private final MqttSettings settings;
+    private final TopicRules rules;
+    private final RewriteHandler rewrite;
+    private final AutoSubscriber autoSubscriber;
     private final Counters counters;
     private final Registration gauge;
     private final Registration revocations;
@@ -33,9 +40,17 @@ final class MqttServer implements Protocol, TopicNaming, ConnectionHandover {
     private final ServedLoops<LoopHandlers> loops = new ServedLoops<>(this::handlers);
     private volatile @Nullable Registration listener;
 
-    MqttServer(ProtocolContext context, MqttSettings settings) {
+    MqttServer(ProtocolContext context, MqttSettings settings, TopicRules rules) {
         this.context = context;
         this.settings = settings;
+        this.rules = rules;
+        this.rewrite =
+                new RewriteHandler(rules.rewriter(), RuleFailures.ofRewrites(context.metrics()));
+        this.autoSubscriber =
+                new AutoSubscriber(
+                        rules.autoSubscriptions(),
+                        settings,
+                        RuleFailures.ofAutoSubscriptions(context.metrics()));
         this.counters = Counters.in(context.metrics());
         this.gauge =
                 context.metrics()
@@ -61,12 +76,12 @@ final class MqttServer implements Protocol, TopicNaming, ConnectionHandover {
 
     @Override
     public Map<String, String> handoverTerms() {
-        return HandoverTerms.of(settings);
+        return HandoverTerms.of(settings, rules);
     }
 
     @Override
     public @Nullable String checkHandover(Map<String, String> terms) {
-        return HandoverTerms.objection(terms, settings);
+        return HandoverTerms.objection(terms, settings, rules);
     }
 
     @Override
@@ -125,6 +140,7 @@ final class MqttServer implements Protocol, TopicNaming, ConnectionHandover {
 
     private LoopHandlers handlers(EventLoop executor) {
         ConnectionLoop loop = new ConnectionLoop(executor, counters, context.supervision());
-        return new LoopHandlers(loop, settings, context.broker(), context.random());
+        return new LoopHandlers(
+                loop, settings, context.broker(), context.random(), rewrite, autoSubscriber);
     }
 }

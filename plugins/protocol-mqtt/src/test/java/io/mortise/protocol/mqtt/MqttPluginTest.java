@@ -5,6 +5,7 @@ package io.mortise.protocol.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.protocol.mqtt.rules.TopicRules;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.plugin.PluginConfig;
@@ -86,6 +87,21 @@ class MqttPluginTest {
         assertThatThrownBy(() -> MqttSettings.from(new PluginConfig(values)))
                 .hasMessageContaining(key)
                 .hasMessageContaining(value);
+    }
+
+    @Test
+    void connectionsAreHandedOverOnlyUnderTheSameTopicRules() throws IOException {
+        Map<String, String> values = defaults();
+        MqttSettings settings = MqttSettings.from(new PluginConfig(values));
+        assertThat(TopicRules.from(new PluginConfig(values))).isSameAs(TopicRules.NONE);
+        values.put("autoSubscribe", "a");
+        TopicRules rules = TopicRules.from(new PluginConfig(values));
+        Map<String, String> terms = HandoverTerms.of(settings, rules);
+        assertThat(HandoverTerms.objection(terms, settings, rules)).isNull();
+        assertThat(HandoverTerms.objection(terms, settings, TopicRules.NONE))
+                .contains("autoSubscribe");
+        terms.remove("topicRules"); // as in 0.8.0
+        assertThat(HandoverTerms.objection(terms, settings, TopicRules.NONE)).isNull();
     }
 
     private static Map<String, String> defaults() throws IOException {

@@ -8,6 +8,7 @@ import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.Will;
 import io.mortise.protocol.mqtt.mapping.InboundMapping;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
+import io.mortise.protocol.mqtt.rules.RuleException;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.protocol.mqtt.session.EnhancedAuthentication;
@@ -43,12 +44,19 @@ final class ConnectHandler {
     private final MqttSettings settings;
     private final RandomGenerator random;
     private final AuthHandler auth;
+    private final RewriteHandler rewrite;
 
-    ConnectHandler(Broker broker, MqttSettings settings, RandomGenerator random, AuthHandler auth) {
+    ConnectHandler(
+            Broker broker,
+            MqttSettings settings,
+            RandomGenerator random,
+            AuthHandler auth,
+            RewriteHandler rewrite) {
         this.broker = broker;
         this.settings = settings;
         this.random = random;
         this.auth = auth;
+        this.rewrite = rewrite;
     }
 
     void onConnect(ClientConnection connection, Connect packet, MqttChannelHandler receiver) {
@@ -159,6 +167,12 @@ final class ConnectHandler {
             return;
         }
         Will will = packet.will();
+        try {
+            will = will == null ? null : rewrite.will(connection, will);
+        } catch (RuleException e) {
+            refuse(connection, e.refusal());
+            return;
+        }
         SessionRequest request =
                 new SessionRequest(
                         admission.principal(),

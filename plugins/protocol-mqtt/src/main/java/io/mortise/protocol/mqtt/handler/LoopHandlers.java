@@ -23,16 +23,25 @@ public final class LoopHandlers implements ServedLoops.Member {
     final SubscribeHandler subscribe;
     final UnsubscribeHandler unsubscribe = new UnsubscribeHandler();
     final DisconnectHandler disconnect;
+    final RewriteHandler rewrite;
+    final AutoSubscriber autoSubscriber;
 
     public LoopHandlers(
-            ConnectionLoop loop, MqttSettings settings, Broker broker, RandomGenerator random) {
+            ConnectionLoop loop,
+            MqttSettings settings,
+            Broker broker,
+            RandomGenerator random,
+            RewriteHandler rewrite,
+            AutoSubscriber autoSubscriber) {
+        this.rewrite = rewrite;
+        this.autoSubscriber = autoSubscriber;
         this.loop = loop;
         this.settings = settings;
         this.subscribe = new SubscribeHandler(settings);
         this.memory = broker.memory();
         this.auth = new AuthHandler(broker.security(), random);
-        this.connect = new ConnectHandler(broker, settings, random, auth);
-        this.publish = new PublishHandler(settings, broker.tracing());
+        this.connect = new ConnectHandler(broker, settings, random, auth, rewrite);
+        this.publish = new PublishHandler(settings, broker.tracing(), rewrite);
         this.large = new LargeDeliveries(memory, loop.executor());
         this.delivery = new DeliveryHandler(loop.counters(), broker.tracing(), large);
         this.disconnect = new DisconnectHandler(settings);

@@ -293,9 +293,12 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             case Acknowledgement ack -> acknowledgement(ack);
             case Ping ping -> ping(ping);
             case Connect connect -> handlers.connect.onConnect(connection, connect, this);
-            case Subscribe subscribe -> handlers.subscribe.onSubscribe(connection, subscribe);
+            case Subscribe subscribe ->
+                    handlers.subscribe.onSubscribe(
+                            connection, handlers.rewrite.subscribe(connection, subscribe));
             case Unsubscribe unsubscribe ->
-                    handlers.unsubscribe.onUnsubscribe(connection, unsubscribe);
+                    handlers.unsubscribe.onUnsubscribe(
+                            connection, handlers.rewrite.unsubscribe(connection, unsubscribe));
             case Disconnect disconnect -> handlers.disconnect.onDisconnect(connection, disconnect);
             case Auth auth -> handlers.auth.onAuth(connection, auth);
             case ConnAck ack -> unexpected("CONNACK from a client");
@@ -383,8 +386,12 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
 
     // Session callbacks
 
-    /** Resumes reading after the CONNACK, starting with the packets buffered after the CONNECT. */
+    /**
+     * Makes the automatic subscriptions after the CONNACK. Then resumes reading, starting with the
+     * packets buffered after the CONNECT.
+     */
     void connected() {
+        handlers.autoSubscriber.onConnected(connection);
         connection.unpause(ClientConnection.CONNECTING);
         Channel channel = connection.connection().channel();
         frames.read(Unpooled.EMPTY_BUFFER, channel.alloc(), this);

@@ -8,9 +8,11 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.mapping.AddressCache;
 import io.mortise.protocol.mqtt.mapping.InboundMapping;
+import io.mortise.protocol.mqtt.rules.RuleException;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.InboundAliases;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Session;
@@ -27,10 +29,14 @@ final class PublishHandler {
     private final AddressCache addresses = new AddressCache();
     private final Answers answers = new Answers();
     private final Tracing tracing;
+    private final RewriteHandler rewrite;
+    private final boolean rewritesTopics;
 
-    PublishHandler(MqttSettings settings, Tracing tracing) {
+    PublishHandler(MqttSettings settings, Tracing tracing, RewriteHandler rewrite) {
         this.tracing = tracing;
         this.settings = settings;
+        this.rewrite = rewrite;
+        this.rewritesTopics = rewrite.rewritesTopics();
     }
 
     void onPublish(ClientConnection connection, Publish packet) {
@@ -49,6 +55,9 @@ final class PublishHandler {
                 packet.properties().has(Property.TOPIC_ALIAS)
                         ? resolveAlias(connection, packet)
                         : addresses.of(packet);
+        if (address != null && rewritesTopics) {
+            address = rewrite(connection, packet, address);
+        }
         if (address != null) {
             connection.loop().countPublish(packet.payloadLength());
             connection.connection().meter().published(address, packet.payloadLength());
@@ -82,6 +91,29 @@ final class PublishHandler {
         return address;
     }
 
+    /** Returns the rewritten address, or refuses the publish and returns null. */
+    private @Nullable Address rewrite(
+            ClientConnection connection, Publish packet, Address address) {
+        try {
+            return rewrite.topic(connection, address);
+        } catch (RuleException e) {
+            connection.loop().countPublish(packet.payloadLength());
+            refuse(connection, packet, e.refusal());
+            return null;
+        }
+    }
+
+    private void refuse(ClientConnection connection, Publish packet, Refusal refusal) {
+        Session.PublishCallback answer = answer(connection, packet);
+        if (packet.qos() == 2 && connection.version().isV5()) {
+            // An earlier attempt may have been stored under other rules. The refusal frees its
+            // identifier for the client, whose next message must not count as a duplicate.
+            connection.session().release(packet.packetId(), (_, _) -> answer.completed(refusal));
+        } else {
+            answer.completed(refusal);
+        }
+    }
+
     void onRelease(ClientConnection connection, int packetId) {
         connection
                 .session()
@@ -95,12 +127,7 @@ final class PublishHandler {
         if (connection.quota().isLimited()) {
             charge(connection, packet, message);
         }
-        Session.PublishCallback answer =
-                switch (packet.qos()) {
-                    case 0 -> answers.unwanted(connection);
-                    case 1 -> answers.take(connection, PacketType.PUBACK, packetId);
-                    default -> answers.take(connection, PacketType.PUBREC, packetId);
-                };
+        Session.PublishCallback answer = answer(connection, packet);
         if (tracing.active()) {
             answer = tracing.publishing(connection.peer(), message, answer)::completed;
         }
@@ -109,6 +136,14 @@ final class PublishHandler {
         } else {
             session.publish(message, answer);
         }
+    }
+
+    private Session.PublishCallback answer(ClientConnection connection, Publish packet) {
+        return switch (packet.qos()) {
+            case 0 -> answers.unwanted(connection);
+            case 1 -> answers.take(connection, PacketType.PUBACK, packet.packetId());
+            default -> answers.take(connection, PacketType.PUBREC, packet.packetId());
+        };
     }
 
     /** Charges a publish to the tenant's rate. */

@@ -42,7 +42,7 @@ final class SubscribeHandler {
                 asked.add(
                         SubscriptionMapping.of(
                                 wish,
-                                grantedQos(connection, wish),
+                                grantedQos(connection, wish, settings),
                                 identifier,
                                 connection.isBridge()));
             }
@@ -78,7 +78,8 @@ final class SubscribeHandler {
             reasons.add(
                     fault != null
                             ? fault
-                            : reason(grantedQos(connection, wish), refusals.get(asked++)));
+                            : reason(
+                                    grantedQos(connection, wish, settings), refusals.get(asked++)));
         }
         ConnectionEvents.subscribed(connection, packet.filters(), reasons);
         connection.send(new SubAck(packet.packetId(), Properties.EMPTY, reasons));
@@ -92,8 +93,10 @@ final class SubscribeHandler {
      * A QoS 2 message of a group must not go to another member [MQTT-4.8.2-5], so it would be lost
      * with a session that is not persistent.
      */
-    private int grantedQos(
-            ClientConnection connection, io.mortise.protocol.mqtt.codec.Subscription wish) {
+    static int grantedQos(
+            ClientConnection connection,
+            io.mortise.protocol.mqtt.codec.Subscription wish,
+            MqttSettings settings) {
         boolean limited =
                 SubscriptionMapping.isShared(wish)
                         && connection.sessionExpirySeconds() == 0

@@ -46,6 +46,21 @@ public record RequestedFilter(
         return of(text, false, null);
     }
 
+    /**
+     * Returns the length of the prefix that precedes the filter itself, such as {@code
+     * $share/group/}, or 0 if there is none.
+     */
+    public static int prefixLength(String text) {
+        for (String prefix : PREFIXES) {
+            if (text.startsWith(prefix)) {
+                boolean hasArgument = prefix.equals(SHARE) || prefix.equals(REPLAY);
+                int end = hasArgument ? text.indexOf('/', prefix.length()) + 1 : 0;
+                return Math.max(end, prefix.length());
+            }
+        }
+        return 0;
+    }
+
     private static boolean hasPrefix(String text, int index) {
         return PREFIXES.stream().anyMatch(prefix -> text.startsWith(prefix, index));
     }

@@ -30,6 +30,7 @@ final class FakeBroker implements Broker, Security, Sessions, MemoryBudget {
     final List<Credentials> credentials = new ArrayList<>();
     final List<SessionRequest> requests = new ArrayList<>();
     final List<FakeSession> sessions = new ArrayList<>();
+    @Nullable Refusal sessionRefusal;
     final List<Receiver> receivers = new ArrayList<>();
     long responseRoom = Long.MAX_VALUE;
     boolean present;
@@ -85,6 +86,7 @@ final class FakeBroker implements Broker, Security, Sessions, MemoryBudget {
     public void open(SessionRequest request, Receiver receiver, OpenCallback callback) {
         requests.add(request);
         FakeSession session = new FakeSession(request.loop(), present);
+        session.refusal = sessionRefusal;
         sessions.add(session);
         receivers.add(receiver);
         if (request.will() != null) {

@@ -14,6 +14,7 @@ import io.mortise.protocol.mqtt.codec.PacketEncoder;
 import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.Publish;
+import io.mortise.protocol.mqtt.rules.TopicRules;
 import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
@@ -64,11 +65,25 @@ final class TestClient implements AutoCloseable {
     }
 
     TestClient(ProtocolVersion version, MqttSettings settings) {
+        this(version, settings, TopicRules.NONE);
+    }
+
+    TestClient(ProtocolVersion version, MqttSettings settings, TopicRules rules) {
         this.version = version;
         loop =
                 new ConnectionLoop(
                         channel.eventLoop(), Counters.in(metrics), ClientSupervision.none());
-        LoopHandlers handlers = new LoopHandlers(loop, settings, broker, new Random(1));
+        LoopHandlers handlers =
+                new LoopHandlers(
+                        loop,
+                        settings,
+                        broker,
+                        new Random(1),
+                        new RewriteHandler(rules.rewriter(), RuleFailures.ofRewrites(metrics)),
+                        new AutoSubscriber(
+                                rules.autoSubscriptions(),
+                                settings,
+                                RuleFailures.ofAutoSubscriptions(metrics)));
         channel.pipeline().addLast(new MqttChannelHandler(handlers, new Accepted()));
     }
 

@@ -192,8 +192,8 @@ class KameletContentTest {
             assertThat(consumer.receiveBody(String.class, 20_000)).isEqualTo("next");
         }
         // Only the refused message can fail the source again, so it is still on the server.
+        // The restart clears the earlier failure before it returns.
         broker.command("connector", "restart", source.name());
-        Thread.sleep(2_000);
         assertFails(source, "cannot be stored");
         source.delete();
         assertThat(broker.consume(source.name())).isEmpty();

@@ -14,7 +14,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** What the sources and sinks of Kamelets have in common. */
+/** The base class of source and sink connectors that run a Kamelet. */
 abstract class KameletConnector implements Connector {
     final ConnectPlugin plugin;
     final Kamelet kamelet;
@@ -52,7 +52,10 @@ abstract class KameletConnector implements Connector {
                         + " connector and read its status");
     }
 
-    /** An untested Kamelet reports the only value that allows a loss. */
+    /**
+     * An untested Kamelet may both lose and repeat records, which no {@link Guarantee} describes.
+     * It reports the only value that allows a loss.
+     */
     @Override
     public final Guarantee guarantee(Settings settings) {
         return kamelet.review("tested").asBoolean()

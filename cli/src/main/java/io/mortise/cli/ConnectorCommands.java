@@ -260,10 +260,7 @@ final class ConnectorCommands {
     }
 
     @Command(name = "restart", description = "Starts a connector again, also a failed one.")
-    static final class Restart extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Restart extends NamedConnectorCommand {
         @Option(
                 names = "--task",
                 paramLabel = "N",
@@ -273,7 +270,7 @@ final class ConnectorCommands {
         @Override
         void run(ControlClient broker) {
             String what = task == null ? "" : "/tasks/" + task;
-            broker.send("POST", "/connectors/" + encoded(name) + what + "/restart", null);
+            broker.send("POST", path(what + "/restart"), null);
             out().println(
                             "connector '%s'%s is restarted"
                                     .formatted(name, task == null ? "" : " task " + task));

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -32,6 +31,9 @@ import java.util.Map;
             LinkCommands.Status.class,
             LinkCommands.Sync.class,
             LinkCommands.ExportRules.class,
+            LinkMoveCommands.Verify.class,
+            LinkMoveCommands.Promote.class,
+            LinkMoveCommands.Revert.class,
             LinkCommands.Delete.class
         })
 final class LinkCommands {
@@ -41,7 +43,7 @@ final class LinkCommands {
     private LinkCommands() {}
 
     /** Returns the connector with the given name, and fails if it is not a link. */
-    private static JsonNode link(ControlClient broker, String name) {
+    static JsonNode link(ControlClient broker, String name) {
         JsonNode connector = broker.get("/connectors/" + BrokerCommand.encoded(name));
         if (!TYPE.equals(BrokerCommand.text(connector.path("settings"), "type"))) {
             throw CommandFailure.misused(
@@ -52,10 +54,7 @@ final class LinkCommands {
     }
 
     @Command(name = "create", description = "Creates a link and starts copying.")
-    static final class Create extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Create extends NamedConnectorCommand {
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
@@ -87,11 +86,8 @@ final class LinkCommands {
     }
 
     @Command(name = "status", description = "Shows the lag of partitions, and the groups.")
-    static final class Status extends BrokerCommand {
+    static final class Status extends NamedConnectorCommand {
         @Mixin private OutputFormat output = new OutputFormat();
-
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
 
         @Override
         void run(ControlClient broker) {
@@ -119,6 +115,17 @@ final class LinkCommands {
                 link.path("groups").forEach(it -> groups.row(text(it, "name"), text(it, "state")));
                 groups.print(out());
             }
+            if (link.has("promoted")) {
+                var promoted = new Table("TOPIC", "STATE", "TO COPY BACK");
+                link.path("promoted")
+                        .forEach(
+                                it ->
+                                        promoted.row(
+                                                text(it, "topic"),
+                                                text(it, "state"),
+                                                text(it, "lag")));
+                promoted.print(out());
+            }
             out().println(
                             "not carried: groups outside source.groups, share groups, users, ACLs"
                                     + " and quotas. See 'mortise link export'");
@@ -129,10 +136,7 @@ final class LinkCommands {
             name = "sync",
             description =
                     "Copies the offsets of groups now. Fails unless the named ones are exact.")
-    static final class Sync extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Sync extends NamedConnectorCommand {
         @Option(
                 names = "--group",
                 paramLabel = "NAME",
@@ -144,7 +148,7 @@ final class LinkCommands {
         void run(ControlClient broker) {
             link(broker, name);
             Map<String, String> states = new HashMap<>();
-            broker.send("POST", "/connectors/" + encoded(name) + "/sync", null)
+            broker.send("POST", path("/sync"), null)
                     .path("groups")
                     .forEach(it -> states.put(text(it, "name"), text(it, "state")));
             for (String group : groups) {
@@ -168,15 +172,11 @@ final class LinkCommands {
     @Command(
             name = "export",
             description = "Prints the source's ACLs as a manifest, and names what is not carried.")
-    static final class ExportRules extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class ExportRules extends NamedConnectorCommand {
         @Override
         void run(ControlClient broker) {
             String tenant = text(link(broker, name), "tenant");
-            JsonNode access =
-                    broker.send("POST", "/connectors/" + encoded(name) + "/source-access", null);
+            JsonNode access = broker.send("POST", path("/source-access"), null);
             PrintWriter out = plainOut();
             access.path("omissions")
                     .forEach(it -> out.println("# Not carried. " + Printable.line(it.asText())));
@@ -195,10 +195,7 @@ final class LinkCommands {
     @Command(
             name = "delete",
             description = "Ends a link for good. Its topics stay, and become writable.")
-    static final class Delete extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Delete extends NamedConnectorCommand {
         @Option(
                 names = "--force",
                 description = "Also if the link is behind, is not running or reports a problem.")
@@ -206,22 +203,8 @@ final class LinkCommands {
 
         @Override
         void run(ControlClient broker) {
-            JsonNode link = link(broker, name);
-            JsonNode status = link.path("status");
-            boolean current =
-                    text(status, "state").equals("RUNNING")
-                            && text(status, "lastError").isEmpty()
-                            && status.path("lag")
-                                    .valueStream()
-                                    .allMatch(it -> it.path("lag").asLong() == 0)
-                            && !link.path("groups").findValuesAsText("state").contains("WAITING");
-            if (!current && !force) {
-                throw CommandFailure.misused(
-                        ("the copies of link '%s' may be incomplete, and cannot be linked again."
-                                        + " See 'mortise link status %1$s', or add --force")
-                                .formatted(name));
-            }
-            broker.delete("/connectors/" + encoded(name));
+            link(broker, name);
+            broker.delete(path(force ? "?force=true" : ""));
             out().println("link '" + name + "' is removed, and its topics are writable");
         }
     }

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A source that copies the topics of another cluster with their names, partitions and offsets. The
- * broker creates these topics, and refuses all other writers until the link is deleted. The tasks
- * run on the active node, and formats, transforms and {@code errors.tolerance} are refused.
+ * broker creates these topics, and refuses all other writers until they are promoted. The tasks run
+ * on the active node, and formats, transforms and {@code errors.tolerance} are refused.
  *
  * @since 1.1
  */
@@ -17,6 +17,9 @@ import java.util.List;
 public interface LinkConnector extends SourceConnector {
     @Override
     LinkTask task(TaskContext context);
+
+    /** Returns a connection to the remote cluster that is not established yet. */
+    LinkRemote remote(TaskContext context);
 
     /**
      * Returns the codec of the stored batches: {@code none}, {@code gzip}, {@code snappy}, {@code

@@ -20,6 +20,9 @@ import java.util.function.Predicate;
  */
 @ConsumerType
 public interface LinkTask extends SourceTask {
+    /** The checkpoint of a partition whose source has lost records that were copied. */
+    String DIVERGED = "diverged";
+
     /**
      * Describes the remote topics that the link's settings select.
      *
@@ -61,8 +64,12 @@ public interface LinkTask extends SourceTask {
         }
     }
 
-    /** The offsets from {@code start} (inclusive) to {@code end} (exclusive). */
-    record Range(long start, long end) {}
+    /**
+     * The readable offsets from {@code start} (inclusive) to {@code end} (exclusive).
+     *
+     * @param highWatermark above {@code end} while a transaction is open
+     */
+    record Range(long start, long end, long highWatermark) {}
 
     /**
      * A place in a partition.
@@ -79,7 +86,8 @@ public interface LinkTask extends SourceTask {
      *
      * @param next the place after the span, which also covers the offsets that have no record
      * @param offsets the offset of each record, ascending; may be empty
-     * @param remoteEnd the readable end of the remote partition, or -1 if it is unknown
+     * @param remoteEnd the readable end of the remote partition, or -1 if the span was not read:
+     *     the source has deleted its offsets, or the partition has diverged
      */
     @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
     record Span(Cursor next, long[] offsets, long remoteEnd) {}

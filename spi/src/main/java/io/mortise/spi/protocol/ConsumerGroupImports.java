@@ -7,6 +7,7 @@ import io.mortise.spi.TenantId;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -21,6 +22,21 @@ public interface ConsumerGroupImports {
      * the group has members or an offset that must not be replaced, in which case nothing changes.
      */
     CompletionStage<Void> importOffsets(TenantId tenant, String group, List<Import> offsets);
+
+    /**
+     * Returns the groups that have committed offsets in the given topics. The stage fails instead
+     * of omitting a group that is still loading.
+     *
+     * @param stable true to fail also while a transaction is about to change one of the offsets
+     */
+    CompletionStage<List<ExportedGroup>> exportOffsets(
+            TenantId tenant, Set<String> topics, boolean stable);
+
+    /** A group with its offsets in the requested topics. */
+    record ExportedGroup(String name, boolean hasMembers, List<ExportedOffset> offsets) {}
+
+    /** A committed offset, with the text that the consumer has committed with it. */
+    record ExportedOffset(String topic, int partition, long offset, String metadata) {}
 
     /**
      * An offset to commit. It replaces only an offset from {@code lowest} to {@code highest}, both

@@ -55,6 +55,16 @@ class LinkRightsTest {
 
             api.call(author, 200, "POST", "/connectors", link("billing"));
             api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'groups': 'other'}}");
+
+            String operator = author(api, "operator", List.of());
+            for (String action : List.of("verification", "promote", "revert")) {
+                api.call(operator, 403, "POST", "/connectors/l/" + action, "{}");
+            }
+            api.call(author, 200, "POST", "/connectors/l/verification", "{}");
+            api.call(author, 404, "POST", "/connectors/l/promote", "{}");
+            // Copying back also reads the topics.
+            api.call(author, 403, "POST", "/connectors/l/promote", "{'reverse': true}");
+            api.call(author, 403, "POST", "/connectors/l/revert", "{}");
         }
     }
 

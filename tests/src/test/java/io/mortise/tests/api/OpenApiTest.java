@@ -60,9 +60,9 @@ class OpenApiTest {
                 public void stop() {}
                 public void close() {}
             }
-            class Link implements LinkConnector, LinkTask {
+            class Link implements LinkConnector, LinkTask, LinkRemote {
                 public String name() { return "link"; }
-                public String description() { return "Finds no topics."; }
+                public String description() { return "Finds one empty topic."; }
                 public List<Setting> settings() { return List.of(Setting.list("groups", "Groups.")); }
                 public void test(TaskContext context) {}
                 public Guarantee guarantee(Settings settings) { return Guarantee.EXACTLY_ONCE; }
@@ -76,8 +76,16 @@ class OpenApiTest {
                 public LinkTask task(TaskContext context) { return this; }
                 public void start(Map<String, String> positions) {}
                 public List<RemoteTopic> topics(java.util.function.Predicate<String> share) {
-                    return List.of();
+                    var id = new java.util.UUID(1, 1);
+                    var topic = new RemoteTopic("linked", id, Map.of(), List.of(new Range(0, 0, 0)));
+                    return share.test("linked") ? List.of(topic) : List.of();
                 }
+                public LinkRemote remote(TaskContext context) { return this; }
+                public Slice read(String topic, int partition, long at) { return new Slice(at, at, List.of()); }
+                public void fence() {}
+                public long[] write(List<SinkRecord> records) { return new long[0]; }
+                public void commit() {}
+                public void commitOffsets(String group, List<GroupOffset> offsets) {}
                 public void assign(List<Cursor> cursors) {}
                 public List<SourceRecord> poll() { return List.of(); }
                 public List<Span> spans() { return List.of(); }
@@ -375,7 +383,12 @@ class OpenApiTest {
         api.await("/connectors/l", it -> it.at("/status/state").asText().equals("RUNNING"));
         api.post("/connectors/l/sync", "");
         api.post("/connectors/l/source-access", "");
-        api.call(200, "DELETE", "/connectors/l", "");
+        api.post("/connectors/l/verification", "{'topics': ['linked']}");
+        api.await("/connectors/l/verification", it -> it.path("state").asText().equals("EQUAL"));
+        api.post("/connectors/l/promote", "{'force': true, 'reverse': true}");
+        api.post("/connectors/l/revert", "{'force': true}");
+        api.call(200, "DELETE", "/connectors/l?force=true", "");
+        api.call(200, "DELETE", "/topics/linked", "");
 
         plansBeside(installed);
         api.call(200, "DELETE", "/connectors/c", "");

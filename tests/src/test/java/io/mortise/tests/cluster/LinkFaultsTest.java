@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,7 @@ final class LinkFaultsTest {
             assertThat(first.command("topic", "describe", "trimmed")).contains("link.owner");
             subscriberSeesNewRecords(kafka, first);
 
-            Future<?> writer = threads.submit(() -> write(kafka));
+            Future<?> writer = threads.submit(() -> write(kafka.bootstrap()));
             try {
                 awaitCommits(cluster, writer);
                 int killed = cluster.awaitActive();
@@ -112,10 +113,98 @@ final class LinkFaultsTest {
                     .containsPattern("trimmed +0 +101 +0")
                     .doesNotContain("problem");
             String export = active.command("link", "export", "old");
-            assertThat(active.command("link", "delete", "old")).contains("writable");
+            verifyNamesAPlantedDifference(active);
+            recordsReturnOnceAcrossKills(kafka, cluster, threads);
+            active = cluster.node(cluster.awaitActive());
+            assertThat(active.command("link", "delete", "old", "--force")).contains("writable");
             aTopicInMemoryIsNotLinked(cluster, active, linkFile(tls));
             rulesApply(export, active);
         }
+    }
+
+    private static void verifyNamesAPlantedDifference(BrokerProcess node) throws Exception {
+        assertThat(node.command("link", "verify", "old"))
+                .containsPattern("trimmed +41 +0 +0 +0")
+                .contains("the copy equals its source");
+        try (Admin admin =
+                Admin.create(Map.<String, Object>of("bootstrap.servers", node.bootstrap()))) {
+            admin.deleteRecords(
+                            Map.of(
+                                    new TopicPartition("trimmed", 0),
+                                    RecordsToDelete.beforeOffset(61)))
+                    .all()
+                    .get();
+        }
+        assertThatThrownBy(() -> node.command("link", "verify", "old", "--topics", "trim*"))
+                .hasMessageContaining(
+                        "partition trimmed-0, offset 60: only the source has a record");
+    }
+
+    /** Moves the producer here, and kills both sides while its records are copied back. */
+    private void recordsReturnOnceAcrossKills(
+            ApacheKafka kafka, ClusterProcesses cluster, ExecutorService threads) throws Exception {
+        try (Admin admin =
+                Admin.create(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()))) {
+            admin.createAcls(
+                            List.of(
+                                    acl("User:link", ResourceType.TOPIC, "*", AclOperation.WRITE),
+                                    acl(
+                                            "User:link",
+                                            ResourceType.TRANSACTIONAL_ID,
+                                            "*",
+                                            AclOperation.WRITE)))
+                    .all()
+                    .get();
+        }
+        BrokerProcess first = cluster.node(cluster.awaitActive());
+        assertThat(
+                        first.command(
+                                "link",
+                                "promote",
+                                "old",
+                                "--topics",
+                                "ledger,customers",
+                                "--reverse"))
+                .contains("topic 'ledger' is promoted, and copied back");
+        stopping.set(false);
+        Future<?> writer = threads.submit(() -> write(first.bootstrap()));
+        try {
+            awaitCopiedBack(kafka, cluster, writer);
+            int killed = cluster.awaitActive();
+            cluster.kill(killed);
+            cluster.awaitActive();
+            cluster.restart(killed);
+            awaitCopiedBack(kafka, cluster, writer);
+            kafka.killAndRestart();
+            awaitCopiedBack(kafka, cluster, writer);
+        } finally {
+            stopping.set(true);
+        }
+        writer.get();
+
+        BrokerProcess active = cluster.node(cluster.awaitActive());
+        assertThat(active.command("link", "revert", "old"))
+                .contains("'ledger' is back in the source");
+        assertThat(withoutOffsets(kafka.bootstrap()))
+                .hasSize(commits.get() * 10)
+                .isEqualTo(withoutOffsets(active.bootstrap()));
+        assertThat(active.command("link", "status", "old")).containsPattern("ledger +REVERTED");
+    }
+
+    private void awaitCopiedBack(ApacheKafka kafka, ClusterProcesses cluster, Future<?> writer)
+            throws Exception {
+        int wanted = (commits.get() + 5) * 10;
+        cluster.await(
+                wanted + " records in the source",
+                () ->
+                        writer.isDone()
+                                || KafkaContent.of(kafka.bootstrap(), "ledger").size() > wanted);
+        assertThat(writer).isNotDone();
+    }
+
+    private static List<String> withoutOffsets(String bootstrap) throws Exception {
+        return ChildProcess.run(
+                "kcat -b " + bootstrap + " -C -t ledger -e -q -f '%p %T %k %s\\n' | sort -s -k1,1");
     }
 
     private static void groupResumesWhereItStopped(
@@ -184,6 +273,7 @@ final class LinkFaultsTest {
         sasl.enabled.mechanisms=SCRAM-SHA-512
         listener.name.relayed.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
         transaction.state.log.num.partitions=1
+        log.flush.start.offset.checkpoint.interval.ms=500
         log.cleaner.backoff.ms=200
         log.cleaner.dedupe.buffer.size=8388608
         """
@@ -315,10 +405,10 @@ final class LinkFaultsTest {
     }
 
     /** Commits ten records to the ledger at a time, and aborts every third transaction. */
-    private boolean write(ApacheKafka kafka) throws InterruptedException {
+    private boolean write(String bootstrap) throws InterruptedException {
         Map<String, Object> config =
                 Map.of(
-                        "bootstrap.servers", kafka.bootstrap(),
+                        "bootstrap.servers", bootstrap,
                         "transactional.id", "writer",
                         "transaction.timeout.ms", 300_000,
                         "delivery.timeout.ms", 300_000,

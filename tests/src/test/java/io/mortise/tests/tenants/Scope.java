@@ -48,6 +48,8 @@ enum Scope {
                     POST /connectors/{name}/resume; POST /connectors/{name}/restart
                     POST /connectors/{name}/replay; POST /connectors/{name}/tasks/{task}/restart
                     POST /connectors/{name}/sync; POST /connectors/{name}/source-access
+                    GET,POST /connectors/{name}/verification; POST /connectors/{name}/promote
+                    POST /connectors/{name}/revert
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}
                     POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback

@@ -3,6 +3,7 @@
 package io.mortise.kernel.topic;
 
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.Metadata.Decision;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -378,6 +379,12 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     public CompletionStage<Topic> configureLinked(
             TopicId id, Map<String, String> changes, String owner) {
         return opened(image -> decisions.configureLinked(image, id, changes, owner));
+    }
+
+    /** Makes those of the given topics writable that the link owns, in one change. */
+    public CompletionStage<Boolean> releaseLinked(Set<TopicId> ids, String owner) {
+        return metadata.change(
+                image -> new Change<>(LinkRules.release(image, owner, ids::contains), true));
     }
 
     /** Increases the number of partitions on behalf of a link. */

@@ -12,6 +12,7 @@ import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TopicId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The rules for topics that a link owns (ADR 121). Has no state. */
 public final class LinkRules {
@@ -45,11 +47,12 @@ public final class LinkRules {
         }
     }
 
-    /** Returns the records that make the topics of a link writable. */
-    public static List<MetadataRecord> release(MetadataImage image, String owner) {
+    /** Returns the records that make the chosen topics of a link writable. */
+    public static List<MetadataRecord> release(
+            MetadataImage image, String owner, Predicate<TopicId> which) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicEntry topic : image.topics().values()) {
-            if (owner.equals(topic.configs().get(OWNER))) {
+            if (owner.equals(topic.configs().get(OWNER)) && which.test(topic.id())) {
                 Map<String, String> configs = new TreeMap<>(topic.configs());
                 configs.remove(OWNER);
                 records.add(new TopicConfigured(topic.id().uuid(), configs));
@@ -83,7 +86,7 @@ public final class LinkRules {
         if (changes.containsKey(OWNER) && !wanted.equals(before.getOrDefault(OWNER, ""))) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "topic config '%s' is set by a link, and removed by 'mortise link delete'"
+                    "topic config '%s' is set by a link, and removed by 'mortise link promote'"
                             .formatted(OWNER));
         }
     }

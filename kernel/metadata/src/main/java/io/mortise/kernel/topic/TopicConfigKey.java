@@ -144,7 +144,7 @@ enum TopicConfigKey {
             LinkOwner.OWNER,
             "",
             "The link that copies this topic and is its only writer. Set by the link, and removed"
-                    + " when the link is deleted."),
+                    + " when the topic is promoted or the link is deleted."),
 
     // Configs that Kafka's tools and scripts send, but that are unsupported or unnecessary here.
 

@@ -59,6 +59,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final BrokerIdentity identity;
     private final ConnectorPlugins plugins;
     private final RunningConnectors running;
+    private final LinkControl linkControl;
     private final Registration listening;
     private final Registration failed;
 
@@ -90,6 +91,12 @@ public final class ConnectorRuntime implements AutoCloseable {
         this.plugins = host.plugins();
         this.running = host.running();
         this.loops = new LoopCheck(plugins, checks, services.topics());
+        this.linkControl =
+                new LinkControl(
+                        this,
+                        services.topics(),
+                        stores.positions(),
+                        link -> new LinkHandle(group(link, () -> {}), running));
         this.listening = metadata.onChange(this::changed);
         this.failed =
                 services.metrics()
@@ -110,6 +117,7 @@ public final class ConnectorRuntime implements AutoCloseable {
             if (record instanceof ConnectorPut put) {
                 services.scheduler().execute(() -> running.renew(put.name()));
             } else if (record instanceof ConnectorRemoved removed) {
+                linkControl.forget(removed.name());
                 ConnectorDefinition was = before.connectors().find(removed.name());
                 services.scheduler()
                         .execute(() -> running.renew(removed.name(), () -> forget(was)));
@@ -143,6 +151,10 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     public Links links() {
         return stores.links();
+    }
+
+    public LinkControl linkControl() {
+        return linkControl;
     }
 
     /** Returns the registry of plugins. */
@@ -183,8 +195,11 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Validates and stores a definition. The connector starts once the definition is committed. */
     public CompletionStage<ConnectorDefinition> create(ConnectorDefinition definition) {
-        check(definition);
+        boolean link = check(definition) instanceof LinkConnector;
         requireNone(metadata.image(), definition.name());
+        if (link) {
+            linkControl.requireOtherCluster(definition);
+        }
         loops.check(definition, all());
         // A crash may have left state of a removed connector with the same name.
         return identity.idFor(definition.name())
@@ -211,7 +226,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         return DeadLetterWriter.topic(definition);
     }
 
-    private void check(ConnectorDefinition definition) {
+    private Connector check(ConnectorDefinition definition) {
         ConnectorPlugin plugin = plugins.require(definition.plugin());
         Connector connector = checks.requireNew(plugin, definition).connector();
         if (!(connector instanceof SinkConnector || connector instanceof SourceConnector)) {
@@ -220,6 +235,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         if (connector instanceof LinkConnector) {
             LinkRules.requireLevel(metadata.featureLevel());
         }
+        return connector;
     }
 
     /**
@@ -257,8 +273,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         changed,
                         old.paused());
         ConnectorDefinition next = judge.apply(requested);
-        check(next);
-        if (ownsTopics(name) && !catalog().isLink(next)) {
+        if (!(check(next) instanceof LinkConnector) && linkControl.hasTopics(old)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "connector " + name + " is a link that has topics, so its type cannot change");
@@ -275,10 +290,6 @@ public final class ConnectorRuntime implements AutoCloseable {
                     }
                     return new Change<>(List.of(put(next)), next);
                 });
-    }
-
-    private boolean ownsTopics(String name) {
-        return services.topics().all().stream().anyMatch(it -> name.equals(LinkOwner.of(it)));
     }
 
     /** Replaces masked values with the stored ones, as {@link #update} does. */
@@ -336,7 +347,8 @@ public final class ConnectorRuntime implements AutoCloseable {
         return metadata.change(
                 image -> {
                     ConnectorDefinition old = existing(image, name);
-                    List<MetadataRecord> records = new ArrayList<>(LinkRules.release(image, name));
+                    List<MetadataRecord> records =
+                            new ArrayList<>(LinkRules.release(image, name, _ -> true));
                     records.add(new ConnectorRemoved(name));
                     return new Change<>(records, old);
                 });
@@ -625,6 +637,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     public void close() {
         listening.close();
         failed.close();
+        linkControl.close();
         host.close();
     }
 }

@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.LinkTask.RemoteTopic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,14 @@ import java.util.UUID;
  * @param text the task's checkpoint; empty until the first records are about to be appended
  */
 record LinkCheckpoint(UUID localId, UUID remoteId, String text) {
+    /** The id of a remote topic whose cluster reveals none. */
+    static final UUID UNKNOWN_ID = new UUID(0, 0);
+
+    /** Returns true unless a remote topic is known to differ from the one with the given id. */
+    static boolean isSame(UUID remoteId, RemoteTopic remote) {
+        return remoteId.equals(UNKNOWN_ID) || remoteId.equals(remote.id());
+    }
+
     static String key(String topic, int partition) {
         return topic + "-" + partition;
     }

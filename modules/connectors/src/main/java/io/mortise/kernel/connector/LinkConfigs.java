@@ -15,6 +15,10 @@ import java.util.stream.Stream;
  * @param withheld the changes that could delete records, and that the user has not allowed
  */
 record LinkConfigs(Map<String, String> applied, Map<String, String> withheld) {
+    /** The configs by which retention deletes records, unless they are -1. */
+    static final Set<String> LIMITS_OF_RETENTION =
+            Set.of("retention.ms", "retention.bytes", "retention.records");
+
     private static final String POLICY = "cleanup.policy";
 
     /** The limits below which a topic keeps fewer records. As an unsigned number, -1 is highest. */

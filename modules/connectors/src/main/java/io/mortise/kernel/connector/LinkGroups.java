@@ -12,6 +12,7 @@ import io.mortise.spi.connector.LinkTask.GroupOffset;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.protocol.ConsumerGroupImports;
+import io.mortise.spi.protocol.ConsumerGroupImports.ExportedOffset;
 import io.mortise.spi.protocol.ConsumerGroupImports.Import;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,8 @@ import java.util.stream.Stream;
  * Such a group, or one with members, has moved here: its notes become "moved REMOTE-OFFSET", and no
  * task commits for it again.
  *
- * <p>Confined to the task's thread, except for {@link #states} and {@link #requestPass}.
+ * <p>Confined to the task's thread, except for {@link #states}, {@link #waiting} and {@link
+ * #requestPass}.
  */
 final class LinkGroups {
     /** The maximum number of offsets that one task follows, in all groups together. */
@@ -65,6 +67,7 @@ final class LinkGroups {
     private long passNanos;
     private List<String> warnings = List.of();
     private volatile Map<String, GroupState> states = Map.of();
+    private volatile Map<String, String> waiting = Map.of();
 
     LinkGroups(TaskGroup tasks, TaskContext context, Links links, List<String> selected) {
         this.tasks = tasks;
@@ -76,6 +79,11 @@ final class LinkGroups {
 
     Map<String, GroupState> states() {
         return states;
+    }
+
+    /** Returns, by topic, one group that lacks the source's offsets in it after the last pass. */
+    Map<String, String> waiting() {
+        return waiting;
     }
 
     List<String> warnings() {
@@ -107,6 +115,17 @@ final class LinkGroups {
         return true;
     }
 
+    /** Returns true if a local offset is still the one that the link has copied from the source. */
+    static boolean isCopied(Map<String, String> stored, String group, ExportedOffset local) {
+        String note = stored.get(key(group, local.topic(), local.partition()));
+        if (note == null || note.startsWith(MOVED)) {
+            return false;
+        }
+        String[] range = note.split(" ", 2);
+        return local.offset() >= Long.parseLong(range[0])
+                && local.offset() <= Long.parseLong(range[1]);
+    }
+
     private static String key(String group, String topic, int partition) {
         return KEY_PREFIX + LinkCheckpoint.key(topic, partition) + " " + group;
     }
@@ -120,6 +139,7 @@ final class LinkGroups {
         private final Set<String> moved = new HashSet<>();
         private final Map<String, GroupState> results = new HashMap<>();
         private final Map<String, Long> committed = new HashMap<>();
+        private final Map<String, String> behind = new HashMap<>();
         private final List<String> problems = new ArrayList<>();
 
         Pass(Map<String, LinkedLog> logs) {
@@ -156,6 +176,8 @@ final class LinkGroups {
             confirmed = committed;
             warnings = problems;
             states = results;
+            behind.values().removeIf(it -> results.get(it) == GroupState.MOVED);
+            waiting = behind;
         }
 
         /**
@@ -211,6 +233,7 @@ final class LinkGroups {
                 long offset = Math.min(remote.offset(), Objects.requireNonNull(log).end());
                 if (offset < remote.offset()) {
                     results.put(group, GroupState.WAITING);
+                    behind.put(remote.topic(), group);
                 }
                 LongSummaryStatistics range = possibleOffsets(key).summaryStatistics();
                 range.accept(offset);
@@ -291,6 +314,8 @@ final class LinkGroups {
                         leave(group, remote.getOrDefault(group, List.of()));
                     } else {
                         postpone(group, e.refusal());
+                        planned.getOrDefault(group, List.of())
+                                .forEach(it -> behind.put(it.topic(), group));
                     }
                 }
             }

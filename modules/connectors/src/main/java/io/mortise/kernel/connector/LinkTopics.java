@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -30,8 +29,6 @@ import java.util.stream.Collectors;
 final class LinkTopics {
     /** The maximum number of partitions that one task copies. */
     static final int MAX_PARTITIONS = 10_000;
-
-    private static final UUID UNKNOWN_ID = new UUID(0, 0);
 
     private final BrokerTopics topics;
     private final ConnectorDefinition link;
@@ -67,7 +64,11 @@ final class LinkTopics {
             throws InterruptedException {
         List<Pair> pairs = new ArrayList<>();
         int partitions = 0;
+        Set<String> promoted = Promotion.all(stored).keySet();
         for (RemoteTopic remote : remotes) {
+            if (promoted.contains(remote.name())) {
+                continue;
+            }
             try {
                 if (partitions + remote.partitions().size() > MAX_PARTITIONS) {
                     throw refused(
@@ -86,7 +87,7 @@ final class LinkTopics {
                                 .formatted(remote.name(), e.refusal().message()));
             }
         }
-        warnOfOrphans(remotes, warnings);
+        warnOfOrphans(remotes, promoted, warnings);
         return pairs;
     }
 
@@ -149,9 +150,7 @@ final class LinkTopics {
             Topic local, RemoteTopic remote, Map<String, String> stored) {
         for (int i = 0; i < local.partitionCount(); i++) {
             LinkCheckpoint checkpoint = LinkCheckpoint.find(stored, local, i);
-            if (checkpoint != null
-                    && !checkpoint.remoteId().equals(UNKNOWN_ID)
-                    && !checkpoint.remoteId().equals(remote.id())) {
+            if (checkpoint != null && !LinkCheckpoint.isSame(checkpoint.remoteId(), remote)) {
                 throw refused(
                         "the source has another topic of this name than the one that was copied."
                                 + " Delete the copy to replace it");
@@ -183,12 +182,13 @@ final class LinkTopics {
         }
     }
 
-    private void warnOfOrphans(List<RemoteTopic> remotes, List<String> warnings) {
+    private void warnOfOrphans(
+            List<RemoteTopic> remotes, Set<String> promoted, List<String> warnings) {
         Set<String> names = remotes.stream().map(RemoteTopic::name).collect(Collectors.toSet());
         topics.all(link.tenant()).stream()
                 .filter(it -> link.name().equals(LinkOwner.of(it)))
                 .map(Topic::name)
-                .filter(it -> share.test(it) && !names.contains(it))
+                .filter(it -> share.test(it) && !names.contains(it) && !promoted.contains(it))
                 .sorted()
                 .map(
                         ("topic '%s' is no longer copied, because the link does not select or find"

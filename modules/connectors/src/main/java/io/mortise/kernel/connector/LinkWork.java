@@ -37,7 +37,7 @@ final class LinkWork implements TaskThread.Work {
     /** The pause after an empty poll that returned without waiting. */
     private static final long IDLE_MILLIS = 50;
 
-    /** How often a partition is asked whether it has applied its new owner. */
+    /** The maximum number of checks, {@link #IDLE_MILLIS} apart, for a partition's new owner. */
     private static final int OWNER_ATTEMPTS = 40;
 
     private final TaskGroup group;
@@ -50,12 +50,14 @@ final class LinkWork implements TaskThread.Work {
     private final LinkTask task;
     private final LinkGroups groups;
     private final Registration registration;
-    private final Map<String, String> stored = new HashMap<>();
+    private final Links links;
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
     private volatile Map<String, LinkedLog> logs = Map.of();
 
     private List<String> topicWarnings = List.of();
+    private @Nullable LinkStore store;
+    private @Nullable PromotedTopics promoted;
 
     LinkWork(
             TaskGroup group,
@@ -75,7 +77,7 @@ final class LinkWork implements TaskThread.Work {
                         followsDeletions,
                         this::isShare);
         this.batches = new LinkBatches(connector.compression(context.settings()));
-        Links links = ((LocalBackend) group.backend()).links(); // A link runs on the active node.
+        this.links = ((LocalBackend) group.backend()).links(); // A link runs on the active node.
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
         this.registration = links.add(context.connector(), groups);
@@ -109,18 +111,29 @@ final class LinkWork implements TaskThread.Work {
     }
 
     private boolean start() throws Exception {
-        stored.clear();
-        stored.putAll(group.backend().readSettled(context.epoch()));
+        store = new LinkStore(group, context.epoch());
+        promoted = new PromotedTopics(group, context, store, links, this::isShare);
+        promoted.settle();
         task.start(Map.of());
         return true;
     }
 
+    private LinkStore store() {
+        return Objects.requireNonNull(store);
+    }
+
+    private PromotedTopics promoted() {
+        return Objects.requireNonNull(promoted);
+    }
+
     /** Follows the source's topics, and lets the task read each partition from the log's end. */
     private void refresh() throws Exception {
+        thread.call(promoted()::settle);
         List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
         List<String> warnings = new ArrayList<>();
         Map<String, LinkedLog> resumed = new HashMap<>();
-        for (LinkTopics.Pair pair : thread.call(() -> topics.follow(remotes, stored, warnings))) {
+        for (LinkTopics.Pair pair :
+                thread.call(() -> topics.follow(remotes, store().all(), warnings))) {
             for (int i = 0; i < pair.remote().partitions().size(); i++) {
                 LinkedLog log = resume(pair, i, warnings);
                 if (log != null) {
@@ -135,6 +148,7 @@ final class LinkWork implements TaskThread.Work {
                     task.assign(resumed.values().stream().map(LinkedLog::cursor).toList());
                     return true;
                 });
+        thread.call(() -> promoted().refresh(remotes));
     }
 
     private @Nullable LinkedLog resume(LinkTopics.Pair pair, int index, List<String> warnings)
@@ -142,7 +156,7 @@ final class LinkWork implements TaskThread.Work {
         Topic topic = pair.local();
         LinkedPartition partition = LinkTopics.partition(topic, index);
         long end = awaitOwnership(partition);
-        LinkCheckpoint known = LinkCheckpoint.find(stored, topic, index);
+        LinkCheckpoint known = LinkCheckpoint.find(store().all(), topic, index);
         if (known == null && end > 0) {
             warnings.add(
                     ("partition %s-%d is not copied: it has records that the link did not write."
@@ -188,7 +202,7 @@ final class LinkWork implements TaskThread.Work {
         if (unused && log.end() < remoteStart) {
             Map<String, String> changes = new HashMap<>();
             log.setCheckpoint("", changes);
-            store(changes);
+            store().write(changes);
             log.append(remoteStart, List.of(), new long[0], batches);
             log.awaitDurable();
         }
@@ -205,11 +219,17 @@ final class LinkWork implements TaskThread.Work {
         thread.call(() -> write(records, spans));
         counts.written(records.size());
         thread.call(() -> groups.follow(task, logs));
+        int copiedBack = thread.call(promoted()::copyBack);
         thread.warn(
-                Stream.of(thread.call(task::warnings), topicWarnings, groups.warnings())
+                Stream.of(
+                                promoted().warnings(),
+                                thread.call(task::warnings),
+                                topicWarnings,
+                                groups.warnings())
                         .flatMap(List::stream)
                         .toList());
         if (spans.isEmpty()
+                && copiedBack == 0
                 && nanoTime() - beforeNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
             thread.await(IDLE_MILLIS);
         }
@@ -221,8 +241,13 @@ final class LinkWork implements TaskThread.Work {
             throw new IllegalStateException("the task's spans do not match its records");
         }
         Map<String, String> changes = new HashMap<>();
-        spans.forEach(span -> log(span).setCheckpoint(span.next().checkpoint(), changes));
-        store(changes);
+        for (Span span : spans) {
+            if (span.remoteEnd() < 0) {
+                log(span).noteMissed(span.next().offset(), changes);
+            }
+            log(span).setCheckpoint(span.next().checkpoint(), changes);
+        }
+        store().write(changes);
         int from = 0;
         for (Span span : spans) {
             int to = from + span.offsets().length;
@@ -242,15 +267,11 @@ final class LinkWork implements TaskThread.Work {
         return Objects.requireNonNull(logs.get(key), "the task read an unassigned partition");
     }
 
-    private void store(Map<String, String> changes) throws InterruptedException {
-        if (!changes.isEmpty()) {
-            TaskGroup.await(group.backend().write(context.connector(), context.epoch(), changes));
-            stored.putAll(changes);
-        }
-    }
-
     @Override
     public void disconnect() {
+        if (promoted != null) {
+            promoted.close();
+        }
         task.stop();
     }
 

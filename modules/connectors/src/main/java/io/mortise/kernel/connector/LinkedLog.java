@@ -75,6 +75,17 @@ final class LinkedLog {
         }
     }
 
+    /**
+     * Adds to {@code changes} that the source has deleted the offsets from the end up to another.
+     */
+    void noteMissed(long to, Map<String, String> changes) {
+        if (to > end && !isUnused()) {
+            changes.put(
+                    MissedRange.key(partition.topic().name(), partition.index()),
+                    new MissedRange(end, to).stored(checkpoint.localId()));
+        }
+    }
+
     /** Returns true if no record has been copied, although offsets may have been skipped. */
     boolean isUnused() {
         return checkpoint.text().isEmpty() && partition.maxTimestampMillis() < 0;

@@ -5,13 +5,16 @@ package io.mortise.kernel.connector;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ConsumerGroupImports;
+import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +58,17 @@ public final class Links {
         return imports.get();
     }
 
+    /** Calls {@link ConsumerGroupImports#exportOffsets}, and blocks. */
+    List<ExportedGroup> localGroups(TenantId tenant, Set<String> topics, boolean stable)
+            throws InterruptedException {
+        ConsumerGroupImports local = imports();
+        if (local == null) {
+            throw new RefusedException(
+                    Reason.NOT_READY, "protocol-kafka, which has the groups, is not running");
+        }
+        return TaskGroup.await(local.exportOffsets(tenant, topics, stable));
+    }
+
     Registration add(String link, LinkGroups groups) {
         running.put(groups, link);
         return () -> running.remove(groups);
@@ -78,6 +92,14 @@ public final class Links {
         return merged.entrySet().stream()
                 .map(it -> new GroupStatus(it.getKey(), it.getValue()))
                 .toList();
+    }
+
+    /** Returns a group that lacks the source's offsets in a topic, or null. */
+    @Nullable String waitingGroup(String link, String topic) {
+        return tasks(link)
+                .flatMap(it -> Stream.ofNullable(it.waiting().get(topic)))
+                .findAny()
+                .orElse(null);
     }
 
     /**

@@ -33,6 +33,11 @@ final class PluginCall {
         return call(group.plugin(), group.settings().redaction(), call);
     }
 
+    /** Like {@link #call(TaskGroup, Callable)}, with another time limit. */
+    static <T extends @Nullable Object> T call(TaskGroup group, long seconds, Callable<T> call) {
+        return call(group.plugin(), group.settings().redaction(), seconds, call);
+    }
+
     /**
      * Calls a plugin for which no task group exists yet.
      *
@@ -40,6 +45,11 @@ final class PluginCall {
      */
     static <T extends @Nullable Object> T call(
             PluginContext plugin, Redaction redaction, Callable<T> call) {
+        return call(plugin, redaction, TIMEOUT_SECONDS, call);
+    }
+
+    private static <T extends @Nullable Object> T call(
+            PluginContext plugin, Redaction redaction, long seconds, Callable<T> call) {
         var answer = new CompletableFuture<T>();
         var caller = new AtomicReference<@Nullable Thread>();
         plugin.scheduler()
@@ -53,7 +63,7 @@ final class PluginCall {
                             }
                         });
         try {
-            return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return answer.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             throw refused(failed.getCause(), redaction);
         } catch (TimeoutException late) {
@@ -63,7 +73,7 @@ final class PluginCall {
             }
             throw new RefusedException(
                     Reason.NOT_READY,
-                    "the external system did not answer within " + TIMEOUT_SECONDS + " s");
+                    "the external system did not answer within " + seconds + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RefusedException(Reason.SHUTTING_DOWN, "interrupted");

@@ -106,6 +106,24 @@ final class RunningConnectors implements AutoCloseable {
                 });
     }
 
+    /** Stops a connector's tasks, runs an action, and starts new tasks even if it fails. */
+    void whileStopped(String name, Runnable action) {
+        within(
+                name,
+                slot -> {
+                    ConnectorTasks old = slot.tasks;
+                    if (old != null) {
+                        old.end();
+                        slot.tasks = null;
+                    }
+                    try {
+                        action.run();
+                    } finally {
+                        renew(name, slot);
+                    }
+                });
+    }
+
     /** Restarts the tasks of several connectors in parallel. */
     void renew(Collection<String> names) {
         CompletableFuture<?>[] renewed =

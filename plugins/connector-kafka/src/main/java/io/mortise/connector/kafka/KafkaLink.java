@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
-import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Copies topics of a remote Kafka cluster with their offsets and configs. */
-final class KafkaLink implements LinkConnector {
+final class KafkaLink extends KafkaReader implements LinkConnector {
     static final String GROUPS = "source.groups";
     static final String EXCLUDED_CONFIGS = "topic.configs.exclude";
     private static final String COMPRESSION = "compression";
@@ -109,19 +109,8 @@ final class KafkaLink implements LinkConnector {
     }
 
     @Override
-    public Guarantee guarantee(Settings settings) {
-        return Guarantee.EXACTLY_ONCE;
-    }
-
-    /** Uses the maximum number of tasks, among which the broker divides the topics. */
-    @Override
-    public int tasks(Settings settings, int maxTasks) {
-        return maxTasks;
-    }
-
-    @Override
-    public void test(TaskContext context) throws Exception {
-        Cluster.test(context.settings(), KafkaSource.CONSUMER);
+    public LinkRemote remote(TaskContext context) {
+        return new KafkaLinkRemote(context);
     }
 
     @Override

@@ -3,11 +3,9 @@
 package io.mortise.connector.kafka;
 
 import io.mortise.spi.connector.LinkTask;
-import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;
-import io.mortise.spi.record.Header;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -44,13 +42,11 @@ import java.util.function.Predicate;
  *
  * <p>The checkpoint of a partition is the leader epoch of the last batch that was read, with which
  * the consumer detects a truncated log. A partition that has lost copied records gets the
- * checkpoint {@value #DIVERGED} and is never read again, because its offsets will be reused.
+ * checkpoint {@link #DIVERGED} and is never read again, because its offsets will be reused.
  */
 final class KafkaLinkTask implements LinkTask {
     private static final Duration WAIT = Duration.ofMillis(500);
-    private static final int TIMEOUT_MILLIS = 20_000;
     private static final String NO_EPOCH = "-1";
-    private static final String DIVERGED = "diverged";
 
     private final Settings settings;
     private final MetadataWatch watch = new MetadataWatch();
@@ -93,27 +89,15 @@ final class KafkaLinkTask implements LinkTask {
         cursors.clear();
         topics.clear();
         shorter.clear();
-        Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
-        config.putIfAbsent("default.api.timeout.ms", TIMEOUT_MILLIS);
         try {
-            admin = Admin.create(adminConfig(config));
+            admin = Admin.create(LinkClients.admin(settings));
             remote = new RemoteTopics(admin, settings);
-            config.putIfAbsent("max.poll.records", 10_000);
-            config.put("isolation.level", "read_committed");
-            config.put("allow.auto.create.topics", false);
-            config.put("enable.auto.commit", false);
-            config.put("auto.offset.reset", "none");
-            consumer = new KafkaConsumer<>(config, watch, new ByteArrayDeserializer());
+            consumer =
+                    new KafkaConsumer<>(
+                            LinkClients.consumer(settings), watch, new ByteArrayDeserializer());
         } catch (RuntimeException e) {
             throw Cluster.explain(e);
         }
-    }
-
-    /** An admin client refuses a request timeout above the timeout of the whole call. */
-    private static Map<String, Object> adminConfig(Map<String, Object> consumerConfig) {
-        Map<String, Object> config = new HashMap<>(consumerConfig);
-        config.put("request.timeout.ms", config.get("default.api.timeout.ms"));
-        return config;
     }
 
     @Override
@@ -236,8 +220,6 @@ final class KafkaLinkTask implements LinkTask {
         long[] offsets = new long[polled.size()];
         int count = 0;
         for (ConsumerRecord<byte[], byte[]> record : polled) {
-            List<Header> headers = new ArrayList<>(0);
-            record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
             offsets[count++] = record.offset();
             records.add(
                     new SourceRecord(
@@ -246,7 +228,7 @@ final class KafkaLinkTask implements LinkTask {
                             record.timestamp(),
                             record.key(),
                             record.value(),
-                            headers,
+                            LinkClients.headers(record),
                             null));
         }
         String epoch = next.leaderEpoch().map(String::valueOf).orElse(NO_EPOCH);
@@ -266,7 +248,7 @@ final class KafkaLinkTask implements LinkTask {
         long offset = cursors.get(partition).offset();
         long start = remote.startOffset(partition);
         if (start > offset) {
-            missed.put(partition, new Range(offset, start));
+            missed.put(partition, new Range(offset, start, start));
             spans.add(new Span(move(partition, start, NO_EPOCH), new long[0], -1));
             consumer.seek(partition, start);
         } else {

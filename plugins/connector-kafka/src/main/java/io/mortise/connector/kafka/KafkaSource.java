@@ -2,11 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
-import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
-import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -21,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /** Reads records from topics of a remote Kafka cluster. */
-final class KafkaSource implements SourceConnector {
+final class KafkaSource extends KafkaReader {
     static final String CONSUMER = "consumer";
     static final String TOPICS = "source.topics";
     static final String PATTERN = "source.topics.pattern";
@@ -129,22 +127,6 @@ final class KafkaSource implements SourceConnector {
                             PATTERN, "is not a valid regular expression: " + e.getDescription()));
         }
         return faults;
-    }
-
-    @Override
-    public Guarantee guarantee(Settings settings) {
-        return Guarantee.EXACTLY_ONCE;
-    }
-
-    /** Uses the maximum number of tasks, which divide the partitions among themselves. */
-    @Override
-    public int tasks(Settings settings, int most) {
-        return most;
-    }
-
-    @Override
-    public void test(TaskContext context) throws Exception {
-        Cluster.test(context.settings(), CONSUMER);
     }
 
     @Override

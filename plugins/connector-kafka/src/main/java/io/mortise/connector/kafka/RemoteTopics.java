@@ -77,8 +77,12 @@ final class RemoteTopics {
         var configs =
                 admin.describeConfigs(found.stream().map(RemoteTopics::resource).toList()).values();
         Map<String, TopicDescription> topics = admin.describeTopics(found).allTopicNames().get();
-        ListOffsetsResult starts = offsets(topics.values(), OffsetSpec.earliest());
-        ListOffsetsResult ends = offsets(topics.values(), OffsetSpec.latest());
+        ListOffsetsResult starts =
+                offsets(topics.values(), OffsetSpec.earliest(), IsolationLevel.READ_COMMITTED);
+        ListOffsetsResult ends =
+                offsets(topics.values(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        ListOffsetsResult highs =
+                offsets(topics.values(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         List<RemoteTopic> described = new ArrayList<>();
         for (String name : found) {
             TopicDescription topic = topics.get(name);
@@ -89,7 +93,7 @@ final class RemoteTopics {
                                 name,
                                 uuid(topic.topicId()),
                                 RemoteConfigs.linked(config, excludedConfigs),
-                                ranges(topic, starts, ends)));
+                                ranges(topic, starts, ends, highs)));
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof AuthorizationException)) {
                     throw e;
@@ -106,18 +110,22 @@ final class RemoteTopics {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
-    private ListOffsetsResult offsets(Collection<TopicDescription> topics, OffsetSpec which) {
+    private ListOffsetsResult offsets(
+            Collection<TopicDescription> topics, OffsetSpec which, IsolationLevel level) {
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
         for (TopicDescription topic : topics) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 request.put(new TopicPartition(topic.name(), i), which);
             }
         }
-        return admin.listOffsets(request, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED));
+        return admin.listOffsets(request, new ListOffsetsOptions(level));
     }
 
     private static List<Range> ranges(
-            TopicDescription topic, ListOffsetsResult starts, ListOffsetsResult ends)
+            TopicDescription topic,
+            ListOffsetsResult starts,
+            ListOffsetsResult ends,
+            ListOffsetsResult highs)
             throws ExecutionException, InterruptedException {
         List<Range> ranges = new ArrayList<>();
         for (int i = 0; i < topic.partitions().size(); i++) {
@@ -125,7 +133,8 @@ final class RemoteTopics {
             ranges.add(
                     new Range(
                             starts.partitionResult(partition).get().offset(),
-                            ends.partitionResult(partition).get().offset()));
+                            ends.partitionResult(partition).get().offset(),
+                            highs.partitionResult(partition).get().offset()));
         }
         return ranges;
     }

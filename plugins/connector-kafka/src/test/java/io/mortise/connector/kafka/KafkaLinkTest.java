@@ -5,77 +5,33 @@ package io.mortise.connector.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.FolderCopy;
 import io.mortise.connector.testing.KafkaContent;
-import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.UUID;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /** Links from Apache Kafka to an embedded broker. */
 @Tag("system")
 @Tag("no-rerun")
-class KafkaLinkTest {
-    private static final String PLUGIN = "connector-kafka";
-
-    private static ApacheKafka kafka;
-    private static Admin source;
-
-    @TempDir private Path data;
-
-    @BeforeAll
-    static void start() throws Exception {
-        kafka =
-                new ApacheKafka(
-                        FreePorts.next(),
-                        """
-                        log.retention.hours=2160
-                        log.cleaner.backoff.ms=200
-                        log.cleaner.dedupe.buffer.size=8388608
-                        transaction.state.log.num.partitions=1
-                        """);
-        source = admin(kafka.bootstrap());
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        source.close();
-        kafka.close();
-    }
-
+class KafkaLinkTest extends LinkFixture {
     @Test
     void copiesTransactionalAndTrimmedTopicsWithTheirOffsets() throws Exception {
         create("a.ledger", 3, Map.of());
@@ -104,6 +60,8 @@ class KafkaLinkTest {
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
             assertThat(awaitEqual(broker, "a.ledger")).hasSize(3 + 120);
             assertThat(broker.status("old").path("lastError").asText()).isEmpty();
+            assertThat(verify(broker).findValuesAsText("records"))
+                    .containsExactly("120", "5", "180");
         }
     }
 
@@ -144,6 +102,7 @@ class KafkaLinkTest {
                     () -> "not compacted: " + KafkaContent.of(broker.bootstrap(), "compacted"));
             copy = KafkaContent.of(broker.bootstrap(), "compacted");
             assertThat(KafkaContent.of(kafka.bootstrap(), "compacted")).containsAll(copy);
+            assertThat(verify(broker).path("state").asText()).isEqualTo("EQUAL");
         }
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
             assertThat(KafkaContent.of(broker.bootstrap(), "compacted")).isEqualTo(copy);
@@ -220,7 +179,7 @@ class KafkaLinkTest {
                 producer.abortTransaction();
             }
             Map.of(
-                            "{\"configs\": {\"link.owner\": null}}", "mortise link delete",
+                            "{\"configs\": {\"link.owner\": null}}", "mortise link promote",
                             "{\"configs\": {\"delivery.delay.ms\": 5}}", "while link 'old' writes",
                             "{\"configs\": {\"durability\": \"OS\"}}", "while link 'old' writes",
                             "{\"partitions\": 2}", "Add them there")
@@ -248,6 +207,11 @@ class KafkaLinkTest {
             write("owned", 2);
             assertThat(awaitEqual(broker, "owned")).startsWith("owned-0 from 0 to 5");
 
+            broker.request("POST", "/connectors/old/pause", null);
+            assertThatThrownBy(() -> broker.request("DELETE", "/connectors/old", null))
+                    .hasMessageContaining("may be behind");
+            broker.request("POST", "/connectors/old/resume", null);
+            broker.awaitState("old", "RUNNING");
             broker.request("DELETE", "/connectors/old", null);
 
             ConnectorBroker.await(
@@ -292,10 +256,12 @@ class KafkaLinkTest {
     @Test
     void aLinkToItsOwnClusterLocksNoTopic() throws Exception {
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
-            broker.topic("self", 1);
             String settings = settings("self", "").replace(kafka.bootstrap(), broker.bootstrap());
             broker.connector("old", PLUGIN, "", settings);
+            broker.topic("self", 1);
 
+            assertThatThrownBy(() -> broker.connector("second", PLUGIN, "", settings))
+                    .hasMessageContaining("the source is this cluster");
             awaitWarning(broker, "the source is this cluster");
             broker.produce("self", "k", "v");
         }
@@ -349,6 +315,11 @@ class KafkaLinkTest {
                     .map(it -> it.offset())
                     .containsExactly(0L, 1L, 7L, 8L, 9L);
             assertThat(KafkaContent.of(broker.bootstrap(), "missed")).containsAll(early);
+            broker.request("POST", "/connectors/old/restart", null);
+            assertThat(verify(broker).path("message").asText())
+                    .isEqualTo(
+                            "partition missed-0: the source deleted the offsets 2 to 6 before they"
+                                    + " were copied");
         }
     }
 
@@ -366,6 +337,9 @@ class KafkaLinkTest {
 
             awaitWarning(broker, "the source has another topic of this name");
             assertThat(KafkaContent.of(broker.bootstrap(), "again")).isEqualTo(copy);
+            assertThat(verify(broker).path("message").asText()).contains("another topic");
+            assertThatThrownBy(() -> complete(broker, "promote", "{}"))
+                    .hasMessageContaining("another topic");
             broker.request("DELETE", "/topics/again", null);
             assertThat(awaitEqual(broker, "again")).hasSize(1 + 50);
         }
@@ -396,6 +370,10 @@ class KafkaLinkTest {
                 assertThat(KafkaContent.of(broker.bootstrap(), "c.lost")).isEqualTo(copy);
                 assertThat(broker.request("GET", "/health", null).toString())
                         .contains("source-incomplete");
+                assertThat(verify(broker).path("message").asText())
+                        .isEqualTo("partition c.lost-0, offset 5: the values differ");
+                assertThatThrownBy(() -> complete(broker, "promote", "{}"))
+                        .hasMessageContaining("has lost copied records");
             }
         }
     }
@@ -503,128 +481,5 @@ class KafkaLinkTest {
         ConnectorBroker.await(
                 () -> expected.contentEquals(states.replace(0, states.length(), sync(broker))),
                 states::toString);
-    }
-
-    private static String settings(String pattern, String more) {
-        return """
-        {"type": "link", "bootstrap.servers": "%s", "source.topics.pattern": "%s"%s}
-        """
-                .formatted(kafka.bootstrap(), pattern, more);
-    }
-
-    private static void link(ConnectorBroker broker, String pattern, String more) throws Exception {
-        broker.connector("old", PLUGIN, "", settings(pattern, more));
-    }
-
-    private static void update(ConnectorBroker broker, String settings) throws Exception {
-        broker.request("PATCH", "/connectors/old", "{\"settings\": {" + settings + "}}");
-    }
-
-    /** Waits until a copy equals its source, and returns the content. */
-    private static List<String> awaitEqual(ConnectorBroker broker, String topic) throws Exception {
-        List<String> copy = new ArrayList<>();
-        var status = new StringBuilder();
-        ConnectorBroker.await(
-                () -> {
-                    status.replace(0, status.length(), broker.status("old").toString());
-                    copy.clear();
-                    copy.addAll(KafkaContent.of(broker.bootstrap(), topic));
-                    return !copy.isEmpty()
-                            && copy.equals(KafkaContent.of(kafka.bootstrap(), topic));
-                },
-                () -> topic + " differs: " + copy.stream().limit(5).toList() + ", " + status);
-        return copy;
-    }
-
-    private static void awaitWarning(ConnectorBroker broker, String text) {
-        var status = new StringBuilder();
-        ConnectorBroker.await(
-                () -> {
-                    status.replace(0, status.length(), broker.status("old").toString());
-                    return status.indexOf(text) >= 0;
-                },
-                () -> "no '" + text + "' in " + status);
-    }
-
-    private static String config(ConnectorBroker broker, String topic, String name)
-            throws Exception {
-        return broker.request("GET", "/topics/" + topic, null).path("configs").path(name).asText();
-    }
-
-    private static Admin admin(String bootstrap) {
-        return Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap));
-    }
-
-    private static void create(String topic, int partitions, Map<String, String> configs)
-            throws Exception {
-        source.createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(configs)))
-                .all()
-                .get();
-    }
-
-    private static void alter(String topic, String name, String value) throws Exception {
-        var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
-        source.incrementalAlterConfigs(
-                        Map.of(
-                                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                                List.of(change)))
-                .all()
-                .get();
-    }
-
-    private static void trim(String topic, long offset) throws Exception {
-        source.deleteRecords(
-                        Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
-                .all()
-                .get();
-    }
-
-    private static KafkaProducer<String, String> producer(
-            String bootstrap, Map<String, Object> more) {
-        Map<String, Object> config = new HashMap<>(more);
-        config.put("bootstrap.servers", bootstrap);
-        return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
-    }
-
-    private static void write(String topic, int count) throws Exception {
-        try (var producer = producer(kafka.bootstrap(), Map.of())) {
-            send(producer, topic, count);
-        }
-    }
-
-    /** Sends records with seven different keys. */
-    private static void send(KafkaProducer<String, String> producer, String topic, int count)
-            throws Exception {
-        List<Future<?>> results = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            var record = new ProducerRecord<>(topic, "k" + i % 7, UUID.randomUUID().toString());
-            record.headers().add("n", new byte[] {(byte) i});
-            results.add(producer.send(record));
-        }
-        for (Future<?> result : results) {
-            result.get();
-        }
-    }
-
-    /** Commits 60 records, between and before aborted ones. */
-    private static void writeTransactions(String topic) throws Exception {
-        try (var producer = producer(kafka.bootstrap(), Map.of("transactional.id", topic))) {
-            producer.initTransactions();
-            for (int i = 0; i < 7; i++) {
-                transact(producer, topic, 20, i % 2 == 1);
-            }
-        }
-    }
-
-    private static void transact(
-            KafkaProducer<String, String> producer, String topic, int count, boolean commit)
-            throws Exception {
-        producer.beginTransaction();
-        send(producer, topic, count);
-        if (commit) {
-            producer.commitTransaction();
-        } else {
-            producer.abortTransaction();
-        }
     }
 }

@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The running Kafka plugin, which owns the listener, the connections and the coordinators. */
@@ -143,6 +144,12 @@ final class KafkaServer
     public CompletionStage<Void> importOffsets(
             TenantId tenant, String group, List<Import> offsets) {
         return changes.importOffsets(tenant, group, offsets);
+    }
+
+    @Override
+    public CompletionStage<List<ExportedGroup>> exportOffsets(
+            TenantId tenant, Set<String> topics, boolean stable) {
+        return changes.exportOffsets(tenant, topics, stable);
     }
 
     @Override

@@ -14,7 +14,9 @@ import io.mortise.kernel.config.Features;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.CopyGuard;
+import io.mortise.kernel.connector.LinkControl.PromotedTopic;
 import io.mortise.kernel.connector.Links;
+import io.mortise.kernel.connector.PromotionState;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -40,7 +42,9 @@ final class ConnectorRoutes {
     /** Stands for all topics, which a connector without a topic list may access. */
     private static final String ALL_TOPICS = "*";
 
-    /** What a link does to its topics besides writing. Their configs can delete records. */
+    /**
+     * The rights that a link needs on its topics besides {@code write}: it creates and alters them.
+     */
     private static final List<Operation> LINK_OPERATIONS =
             List.of(Operation.CREATE, Operation.ALTER, Operation.ALTER_CONFIGS);
 
@@ -103,6 +107,10 @@ final class ConnectorRoutes {
                 "POST",
                 one + "/source-access",
                 routes.limited(call -> connectors.sourceAccess(call.variable("name"))));
+        routes.altering(router, "POST", one + "/verification", routes.limited(routes::verify));
+        router.route("GET", one + "/verification", describe, routes::verification);
+        routes.altering(router, "POST", one + "/promote", routes.limited(routes::promote));
+        routes.altering(router, "POST", one + "/revert", routes.limited(routes::revert));
         routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
         routes.altering(router, "POST", one + "/try", routes::tryExisting);
         routes.altering(router, "PATCH", positions, routes.limited(routes::move));
@@ -350,6 +358,7 @@ final class ConnectorRoutes {
                                 body.map("settings"),
                                 next -> {
                                     judgeTopics(call, next);
+                                    judgeCopiesBack(call, next);
                                     return guarded(call, next);
                                 })
                         .toCompletableFuture()
@@ -359,6 +368,9 @@ final class ConnectorRoutes {
 
     private @Nullable Object remove(AdminCall call) {
         requireNamedTenant(call);
+        if (!call.query("force").flag("force")) {
+            connectors.linkControl().requireDispensable(existing(call.variable("name")));
+        }
         connectors.remove(call.variable("name")).toCompletableFuture().join();
         return null;
     }
@@ -412,6 +424,67 @@ final class ConnectorRoutes {
         return row(name);
     }
 
+    /** Returns the link named in the path, if the caller has the rights to create it. */
+    private ConnectorDefinition judgedLink(AdminCall call) {
+        requireNamedTenant(call);
+        ConnectorDefinition link = existing(call.variable("name"));
+        judgeTopics(call, link);
+        return link;
+    }
+
+    /** Whoever changes a link decides where its promoted topics are copied, so must read them. */
+    private void judgeCopiesBack(AdminCall call, ConnectorDefinition connector) {
+        if (connectors.catalog().isLink(connector)) {
+            for (PromotedTopic topic : connectors.linkControl().promoted(connector)) {
+                if (topic.state() == PromotionState.REVERSED
+                        || topic.state() == PromotionState.REVERTING) {
+                    call.rights()
+                            .requireWholeTopic(connector.tenant(), Operation.READ, topic.topic());
+                }
+            }
+        }
+    }
+
+    private Object verify(AdminCall call) {
+        return connectors
+                .linkControl()
+                .verify(judgedLink(call), call.optionalBody("topics").texts("topics"));
+    }
+
+    private Object verification(AdminCall call) {
+        return connectors.linkControl().verification(existing(call.variable("name")).name());
+    }
+
+    private Object promote(AdminCall call) {
+        call.query();
+        ConnectorDefinition link = judgedLink(call);
+        AdminCall.Body body = call.optionalBody("topics", "force", "reverse");
+        if (body.flag("reverse")) {
+            requireReadable(call, link);
+        }
+        return connectors
+                .linkControl()
+                .promote(link, body.texts("topics"), body.flag("force"), body.flag("reverse"));
+    }
+
+    private Object revert(AdminCall call) {
+        call.query();
+        ConnectorDefinition link = judgedLink(call);
+        AdminCall.Body body = call.optionalBody("topics", "force");
+        requireReadable(call, link);
+        return connectors.linkControl().revert(link, body.texts("topics"), body.flag("force"));
+    }
+
+    /**
+     * Requires the right to read all that a link could copy back, even if its topics have changed.
+     */
+    private void requireReadable(AdminCall call, ConnectorDefinition link) {
+        requireOnTopics(call.rights(), link, Operation.READ);
+        for (String topic : connectors.linkControl().topicNames(link)) {
+            call.rights().requireWholeTopic(link.tenant(), Operation.READ, topic);
+        }
+    }
+
     private Object replay(AdminCall call) {
         String name = call.variable("name");
         connectors.replay(name);
@@ -445,6 +518,19 @@ final class ConnectorRoutes {
         if (!groups.isEmpty()) {
             row.put("groups", groups);
         }
+        List<PromotedTopic> promoted = promotedOrNone(definition);
+        if (!promoted.isEmpty()) {
+            row.put("promoted", promoted);
+        }
         return row;
+    }
+
+    /** The rest of a connector's status is available while the positions are loading. */
+    private List<PromotedTopic> promotedOrNone(ConnectorDefinition definition) {
+        try {
+            return connectors.linkControl().promoted(definition);
+        } catch (RefusedException e) {
+            return List.of();
+        }
     }
 }

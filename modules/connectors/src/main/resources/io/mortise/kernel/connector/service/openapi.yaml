@@ -130,8 +130,10 @@ paths:
       operationId: deleteConnector
       tags: [connectors]
       summary: Delete a connector
-      description: Needs `delete` on the connector.
-      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      description: Needs `delete` on the connector. A link is refused while its deletion could lose records.
+      parameters:
+        - {$ref: '#/components/parameters/owningTenant'}
+        - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
       responses:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
@@ -209,6 +211,77 @@ paths:
       description: Needs `alter` on the connector, which must be a running link.
       responses:
         '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/verification:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getLinkVerification
+      tags: [connectors]
+      summary: Show the progress or the result of a link's last verification
+      description: Needs `describe` on the connector. A verification ends if it is not shown for 10 minutes.
+      responses:
+        '200': {$ref: '#/components/responses/LinkVerification'}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: verifyLink
+      tags: [connectors]
+      summary: Start to compare a link's topics with their source
+      description: Needs `alter` on the connector, and the rights to its topics and groups. Replaces its previous verification.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/LinkVerification'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/promote:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: promoteLink
+      tags: [connectors]
+      summary: Make a link's topics writable
+      description: Needs `alter` on the connector, and the rights to its topics and groups; with `reverse` also `read` on the topics. Repeat the request until it is `done`.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
+                force: {type: boolean, description: "Promotes the copy as it is, without the source"}
+                reverse: {type: boolean, description: Copies new records back to the source}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/LinkProgress'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/revert:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: revertLink
+      tags: [connectors]
+      summary: Return a link's promoted topics to the source
+      description: Needs the same rights as a promotion with `reverse`. Repeat the request until it is `done`.
+      parameters: [{$ref: '#/components/parameters/owningTenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
+                force: {type: boolean, description: "Also if groups must repeat records, or records have expired here"}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/LinkProgress'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/tasks/{task}/restart:
@@ -396,6 +469,51 @@ components:
   parameters:
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
   responses:
+    LinkProgress:
+      description: The result of one attempt
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [done, waiting, topics, notes]
+            properties:
+              done: {type: boolean}
+              waiting: {type: string, description: What the next attempt waits for}
+              notes: {type: array, items: {type: string}}
+              topics:
+                type: array
+                items:
+                  type: object
+                  required: [topic, state, changed, lag]
+                  properties:
+                    topic: {type: string}
+                    state: {type: string, enum: [PROMOTED, REVERSED, REVERTING, REVERTED]}
+                    changed: {type: boolean}
+                    lag: {type: integer, format: int64, description: "The last known lag of a forced promotion, or -1"}
+    LinkVerification:
+      description: The verification
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [id, state, message, read, topics]
+            properties:
+              id: {type: string}
+              state: {type: string, enum: [RUNNING, EQUAL, DIFFERENT, FAILED]}
+              message: {type: string, description: "The first difference, or the failure"}
+              read: {type: integer, format: int64, description: The records read from the source}
+              topics:
+                type: array
+                description: The topics that were found equal
+                items:
+                  type: object
+                  required: [topic, records, deletedHere, deletedInSource, lag]
+                  properties:
+                    topic: {type: string}
+                    records: {type: integer, format: int64, description: The records that both sides have}
+                    deletedHere: {type: integer, format: int64, description: The source's records before the copy's start}
+                    deletedInSource: {type: integer, format: int64, description: The copy's offsets before the source's start}
+                    lag: {type: integer, format: int64, description: The source's offsets beyond the copy}
     Connector: {description: The connector, content: {application/json: {schema: {$ref: '#/components/schemas/Connector'}}}}
     ConnectorPool:
       description: The connector pool
@@ -455,6 +573,16 @@ components:
         topics: {type: array, items: {type: string}}
         settings: {$ref: '#/components/schemas/Texts', description: Secrets are shown as ***}
         paused: {type: boolean}
+        promoted:
+          type: array
+          description: The topics that a link no longer copies from its source
+          items:
+            type: object
+            required: [topic, state, lag]
+            properties:
+              topic: {type: string}
+              state: {type: string, enum: [PROMOTED, REVERSED, REVERTING, REVERTED]}
+              lag: {type: integer, format: int64, description: The offsets that remain to be copied back}
         groups:
           type: array
           description: The groups that a running link has found in its source

@@ -10,6 +10,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ConsumerGroupImports;
+import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
 import io.mortise.spi.protocol.ConsumerGroupImports.Import;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 
@@ -35,6 +36,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -124,6 +126,16 @@ public final class GroupChanges {
         return fetchOffsets(groups, name)
                 .thenAccept(present -> requireReplaceable(name, present, offsets))
                 .thenCompose(_ -> commitAll(groups, tenant, name, commits));
+    }
+
+    /** See {@link ConsumerGroupImports#exportOffsets}. */
+    public CompletionStage<List<ExportedGroup>> exportOffsets(
+            TenantId tenant, Set<String> names, boolean stable) {
+        Groups groups = coordinators.find(tenant);
+        return groups == null
+                ? CompletableFuture.failedFuture(
+                        new RefusedException(Reason.NOT_READY, "the group coordinator is starting"))
+                : GroupExport.of(groups, names, stable);
     }
 
     private static CompletionStage<OffsetFetchResponseGroup> fetchOffsets(

@@ -1,0 +1,218 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.kafka;
+
+import io.mortise.spi.connector.LinkRemote;
+import io.mortise.spi.connector.LinkRemote.Slice;
+import io.mortise.spi.connector.LinkTask.GroupOffset;
+import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.TaskContext;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+
+/** Reads and writes the source of a link on request. Each client is created at its first use. */
+final class KafkaLinkRemote implements LinkRemote {
+    private static final Duration WAIT = Duration.ofMillis(500);
+    private static final Duration CLOSING = Duration.ofSeconds(2);
+
+    private final Settings settings;
+    private final String transactionalId;
+    private @Nullable Admin admin;
+    private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+    private @Nullable KafkaProducer<byte[], byte[]> producer;
+
+    KafkaLinkRemote(TaskContext context) {
+        settings = context.settings();
+        transactionalId = "mortise-" + context.qualifiedName() + "-" + context.index();
+    }
+
+    private static <T> T explained(Callable<T> request) throws Exception {
+        try {
+            return request.call();
+        } catch (KafkaException | ExecutionException e) {
+            throw Cluster.explain(e);
+        }
+    }
+
+    private Admin admin() {
+        if (admin == null) {
+            admin = Admin.create(LinkClients.admin(settings));
+        }
+        return admin;
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer() {
+        if (consumer == null) {
+            Map<String, Object> config = LinkClients.consumer(settings);
+            // The prefetch at the end of one partition delays the first fetch of the next.
+            config.put("fetch.max.wait.ms", 20);
+            consumer =
+                    new KafkaConsumer<>(
+                            config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        }
+        return consumer;
+    }
+
+    @Override
+    public List<RemoteTopic> topics(Predicate<String> filter) throws Exception {
+        return explained(
+                () -> new RemoteTopics(admin(), settings).describe(filter, new ArrayList<>()));
+    }
+
+    @Override
+    public Slice read(String topic, int partition, long offset) throws Exception {
+        return explained(() -> read(new TopicPartition(topic, partition), offset));
+    }
+
+    private Slice read(TopicPartition from, long offset)
+            throws ExecutionException, InterruptedException {
+        KafkaConsumer<byte[], byte[]> reader = consumer();
+        if (!reader.assignment().contains(from) || reader.position(from) != offset) {
+            reader.assign(List.of(from));
+            reader.seek(from, offset);
+        }
+        try {
+            List<SinkRecord> records =
+                    reader.poll(WAIT).records(from).stream()
+                            .map(KafkaLinkRemote::incoming)
+                            .toList();
+            return new Slice(offset, reader.position(from), records);
+        } catch (OffsetOutOfRangeException e) {
+            long start = new RemoteTopics(admin(), settings).startOffset(from);
+            if (start <= offset) {
+                throw e;
+            }
+            return new Slice(start, start, List.of());
+        }
+    }
+
+    private static SinkRecord incoming(ConsumerRecord<byte[], byte[]> record) {
+        return new SinkRecord(
+                record.topic(),
+                record.topic(),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                record.key(),
+                record.value(),
+                LinkClients.headers(record));
+    }
+
+    @Override
+    public void fence() throws Exception {
+        explained(
+                () -> {
+                    producer =
+                            new KafkaProducer<>(
+                                    LinkClients.producer(settings, transactionalId),
+                                    new ByteArraySerializer(),
+                                    new ByteArraySerializer());
+                    producer.initTransactions();
+                    return true;
+                });
+    }
+
+    @Override
+    public long[] write(List<SinkRecord> records) throws Exception {
+        return explained(() -> send(Objects.requireNonNull(producer), records));
+    }
+
+    private static long[] send(KafkaProducer<byte[], byte[]> writer, List<SinkRecord> records)
+            throws ExecutionException, InterruptedException {
+        writer.beginTransaction();
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (SinkRecord record : records) {
+            sent.add(writer.send(outgoing(record)));
+            if (sent.getLast().state() == Future.State.FAILED) {
+                sent.getLast().get(); // Each further send could block for max.block.ms.
+            }
+        }
+        writer.flush();
+        long[] offsets = new long[sent.size()];
+        for (int i = 0; i < offsets.length; i++) {
+            offsets[i] = sent.get(i).get().offset();
+        }
+        return offsets;
+    }
+
+    private static ProducerRecord<byte[], byte[]> outgoing(SinkRecord record) {
+        var outgoing =
+                new ProducerRecord<>(
+                        record.topic(),
+                        record.partition(),
+                        record.timestampMillis() < 0 ? null : record.timestampMillis(),
+                        record.key(),
+                        record.value());
+        record.headers().forEach(it -> outgoing.headers().add(it.name(), NullHeaders.valueOf(it)));
+        return outgoing;
+    }
+
+    @Override
+    public void commit() throws Exception {
+        explained(
+                () -> {
+                    Objects.requireNonNull(producer).commitTransaction();
+                    return true;
+                });
+    }
+
+    @Override
+    public void commitOffsets(String group, List<GroupOffset> offsets) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> request = new HashMap<>();
+        for (GroupOffset offset : offsets) {
+            request.put(
+                    new TopicPartition(offset.topic(), offset.partition()),
+                    new OffsetAndMetadata(offset.offset(), offset.metadata()));
+        }
+        try {
+            admin().alterConsumerGroupOffsets(group, request).all().get();
+        } catch (KafkaException | ExecutionException e) {
+            if (e.getCause() instanceof UnknownMemberIdException) {
+                throw new IllegalStateException(
+                        "group '%s' has members in the source. Stop them first".formatted(group));
+            }
+            throw Cluster.explain(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (producer != null) {
+            producer.close(CLOSING); // Aborts an open transaction, which blocks remote consumers.
+        }
+        if (consumer != null) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.connector;
+
+import io.mortise.spi.connector.LinkTask.GroupOffset;
+import io.mortise.spi.connector.LinkTask.RemoteTopic;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A connection to the source of a link, for all but the copying itself: to verify the copy, to
+ * watch promoted topics, and to write back. It connects at its first use, and is used by one thread
+ * at a time. Methods block, and throw a {@link RetriableException} if the source is unavailable.
+ * After any exception, the broker only calls {@link #close}.
+ *
+ * @since 1.1
+ */
+@ConsumerType
+public interface LinkRemote extends AutoCloseable {
+    /** Describes those topics that the link's settings select and the filter accepts. */
+    List<RemoteTopic> topics(Predicate<String> filter) throws Exception;
+
+    /** Reads committed records from an offset. Returns within a second if none arrive. */
+    Slice read(String topic, int partition, long offset) throws Exception;
+
+    /** Ends the open transaction of the task's earlier connections, and prepares {@link #write}. */
+    void fence() throws Exception;
+
+    /**
+     * Begins a transaction, and writes each record to the partition that it names.
+     *
+     * @return the offset that each record has in the source
+     */
+    long[] write(List<SinkRecord> records) throws Exception;
+
+    /** Commits the transaction. After an exception, its outcome is unknown. */
+    void commit() throws Exception;
+
+    /** Sets offsets of a group in the source. Fails if the group has members. */
+    void commitOffsets(String group, List<GroupOffset> offsets) throws Exception;
+
+    @Override
+    void close();
+
+    /**
+     * All committed records in a range of offsets, which may be empty.
+     *
+     * @param start the offset that was requested, or the partition's start offset if that is higher
+     * @param next the offset after the range
+     */
+    record Slice(long start, long next, List<SinkRecord> records) {}
+}

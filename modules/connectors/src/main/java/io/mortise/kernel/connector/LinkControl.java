@@ -123,12 +123,6 @@ public final class LinkControl {
      * @throws RefusedException if the positions or partitions are still loading
      */
     public List<PromotedTopic> promoted(ConnectorDefinition link) {
-        if (positions
-                        .read(link.tenant(), link.name(), it -> it.startsWith(Promotion.KEY_PREFIX))
-                        .isEmpty()
-                || !runtime.catalog().isLink(link)) {
-            return List.of();
-        }
         Map<String, String> stored =
                 positions.read(
                         link.tenant(),
@@ -148,6 +142,15 @@ public final class LinkControl {
         return promoted;
     }
 
+    /** Like {@link #promoted}, but empty while loading, which must not hold up other connectors. */
+    public List<PromotedTopic> promotedIfLoaded(ConnectorDefinition link) {
+        try {
+            return promoted(link);
+        } catch (RefusedException e) {
+            return List.of();
+        }
+    }
+
     /** Returns the names of the topics that a link owns or has promoted. */
     public Set<String> topicNames(ConnectorDefinition link) {
         Set<String> names = new TreeSet<>();
@@ -160,7 +163,8 @@ public final class LinkControl {
 
     /** Returns true if a connector is a link with topics, whether they are promoted or not. */
     boolean hasTopics(ConnectorDefinition link) {
-        return ownsTopics(link) || (isKnownLink(link) && !promoted(link).isEmpty());
+        return ownsTopics(link)
+                || !(isKnownLink(link) ? promoted(link) : promotedIfLoaded(link)).isEmpty();
     }
 
     private boolean ownsTopics(ConnectorDefinition link) {
@@ -181,7 +185,7 @@ public final class LinkControl {
 
     private @Nullable String risk(ConnectorDefinition link) {
         boolean owner = ownsTopics(link);
-        if (!owner && !isKnownLink(link)) {
+        if (!owner && promotedIfLoaded(link).isEmpty() && !isKnownLink(link)) {
             return null;
         }
         List<PromotedTopic> promoted = promoted(link);

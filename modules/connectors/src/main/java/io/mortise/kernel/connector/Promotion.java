@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * The stored mark of a topic that a link no longer copies. The stored form is "STATE LOCAL-ID
@@ -26,12 +27,18 @@ import java.util.UUID;
 record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId) {
     static final String KEY_PREFIX = "promoted:";
 
+    /** Tells a mark from a position of another connector that happens to have such a key. */
+    private static final Pattern STORED =
+            Pattern.compile(
+                    "(PROMOTED|REVERSED|REVERTING|REVERTED)("
+                            + " \\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}){2}");
+
     /** Returns the marks among a link's positions, by topic. */
     static Map<String, Promotion> all(Map<String, String> stored) {
         Map<String, Promotion> all = new TreeMap<>();
         stored.forEach(
                 (key, value) -> {
-                    if (key.startsWith(KEY_PREFIX)) {
+                    if (key.startsWith(KEY_PREFIX) && STORED.matcher(value).matches()) {
                         String topic = key.substring(KEY_PREFIX.length());
                         String[] parts = value.split(" ", 3);
                         all.put(

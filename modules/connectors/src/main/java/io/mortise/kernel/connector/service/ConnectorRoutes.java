@@ -518,19 +518,10 @@ final class ConnectorRoutes {
         if (!groups.isEmpty()) {
             row.put("groups", groups);
         }
-        List<PromotedTopic> promoted = promotedOrNone(definition);
+        List<PromotedTopic> promoted = connectors.linkControl().promotedIfLoaded(definition);
         if (!promoted.isEmpty()) {
             row.put("promoted", promoted);
         }
         return row;
-    }
-
-    /** The rest of a connector's status is available while the positions are loading. */
-    private List<PromotedTopic> promotedOrNone(ConnectorDefinition definition) {
-        try {
-            return connectors.linkControl().promoted(definition);
-        } catch (RefusedException e) {
-            return List.of();
-        }
     }
 }

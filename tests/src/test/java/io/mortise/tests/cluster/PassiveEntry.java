@@ -186,7 +186,12 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                 EmbeddedBroker first = running.getFirst();
                 if (entry == SIZE) {
                     running.add(builder(entry).start());
-                    Await.until("the broker node", () -> !first.broker().brokerNodes().isEmpty());
+                    // A node without listeners is not listed. A kit installs its protocol later.
+                    Await.until(
+                            "the broker node",
+                            () ->
+                                    first.endpoints().isEmpty()
+                                            || !first.broker().brokerNodes().isEmpty());
                 }
                 Await.until(
                         "the ports of the passive node",

@@ -58,7 +58,6 @@ link() {
     pids+=("$kafka")
     for topic in {mortise,peer}-{none,zstd}; do echo first | kcat -b $source_address -P -t "$topic"; done
     start_mortise $broker_cpu
-    MORTISE_DATA=$dir/data "$home/bin/mortise" plugin install connector-kafka >&2
     printf '%s\n' "bootstrap.servers: $source_address" 'source.topics.pattern: mortise-.*' > "$work/kafka/link.yaml"
     MORTISE_DATA=$dir/data "$home/bin/mortise" link create old --config "$work/kafka/link.yaml" >&2
     start_mirror_maker

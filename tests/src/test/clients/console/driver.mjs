@@ -11,6 +11,7 @@ import { browser, complaints, page } from "./browser.mjs";
 import * as cluster from "./cluster.mjs";
 import * as fleet from "./fleet.mjs";
 import * as hostile from "./hostile.mjs";
+import * as links from "./links.mjs";
 import * as load from "./load.mjs";
 import * as logins from "./logins.mjs";
 import * as manual from "./manual.mjs";
@@ -27,6 +28,7 @@ const steps = {
   ...cluster,
   ...fleet,
   ...hostile,
+  ...links,
   ...load,
   ...logins,
   ...manual,

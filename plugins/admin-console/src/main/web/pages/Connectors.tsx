@@ -18,6 +18,7 @@ import { attempt } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ConnectorForm } from "./ConnectorForm";
 import { ConnectorTrial } from "./ConnectorTrial";
+import { isLink, LinkCards } from "./LinkCards";
 import { isQuery, lagOf, QueryCard, readBy } from "./Queries";
 
 export function Connectors() {
@@ -231,6 +232,7 @@ function Status({ connector }: Props) {
           />
         </Card>
       )}
+      {isLink(connector) && <LinkCards link={connector} />}
       {status.lastRejected.length > 0 && (
         <Card title="Last rejected">
           <div class="stack">

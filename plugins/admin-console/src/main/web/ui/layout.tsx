@@ -116,6 +116,8 @@ const STATE_TONES: Record<string, Tone> = {
   running: "good",
   active: "good",
   stable: "good",
+  following: "good",
+  waiting: "warning",
   retrying: "warning",
   unassigned: "warning",
   failed: "bad",

@@ -99,7 +99,7 @@ class ConnectAndMirrorMakerTest {
             config.storage.replication.factor=1
             plugin.discovery=service_load
             """;
-    private static final String GUIDE = "docs/migrating-from-kafka.md";
+    private static final String GUIDE = "docs/kafka/mirror-maker.md";
     private static final int MIRRORED = 500;
 
     @TempDir Path folder;

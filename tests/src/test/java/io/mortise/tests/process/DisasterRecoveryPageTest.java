@@ -95,7 +95,8 @@ final class DisasterRecoveryPageTest {
 
             assertThat(billing(broker)).containsExactly("2");
             assertThat(ChildProcess.run(subscriber(broker) + " -C 1")).containsExactly("open");
-            assertThat(ChildProcess.run("amqp-get -q jobs" + amqp(broker))).containsExactly("job");
+            assertThat(ChildProcess.run("amqp-get -q jobs" + amqp(broker) + "; echo"))
+                    .containsExactly("job");
         }
     }
 

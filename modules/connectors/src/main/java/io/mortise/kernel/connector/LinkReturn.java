@@ -94,6 +94,12 @@ final class LinkReturn {
         } catch (RefusedException e) {
             return e.refusal().message();
         }
+        for (ExportedGroup group : groups) {
+            if (group.hasMembers() && link.groups().test(group.name())) {
+                return "group '%s' has members here. Stop its consumers; those of Kafka Streams leave only after their session timeout"
+                        .formatted(group.name());
+            }
+        }
         Map<String, List<GroupOffset>> offsets = plan(groups);
         if (!fenced) {
             mark(marks, PromotionState.REVERTING);
@@ -195,12 +201,6 @@ final class LinkReturn {
             if (!selected.test(group.name())) {
                 others++;
                 continue;
-            }
-            if (group.hasMembers()) {
-                throw new RefusedException(
-                        Reason.IN_USE,
-                        "group '%s' has members here. Stop its consumers first"
-                                .formatted(group.name()));
             }
             for (ExportedOffset local : group.offsets()) {
                 if (!LinkGroups.isCopied(stored, group.name(), local)) {

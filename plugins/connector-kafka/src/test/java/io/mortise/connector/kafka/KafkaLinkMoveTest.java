@@ -168,8 +168,9 @@ class KafkaLinkMoveTest extends LinkFixture {
                             text)) {
                 member.subscribe(List.of("r.ledger"));
                 assertThat(member.poll(Duration.ofSeconds(60))).isNotEmpty();
-                assertThatThrownBy(() -> complete(broker, "revert", "{}"))
-                        .hasMessageContaining("group 'r.at0' has members here");
+                JsonNode progress = broker.request("POST", "/connectors/old/revert", "{}");
+                assertThat(progress.path("waiting").asText())
+                        .contains("group 'r.at0' has members here");
             }
 
             assertThat(complete(broker, "revert", "{}").path("notes").toString())

@@ -48,7 +48,7 @@ public final class ClusterKeyFile {
      *
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
-    static void create(Path file) throws IOException {
+    public static void create(Path file) throws IOException {
         write(file, generate());
     }
 

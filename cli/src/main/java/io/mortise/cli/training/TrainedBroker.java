@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli.training;
 
+import io.mortise.cli.ClusterKeyFile;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +19,7 @@ import java.util.Map;
 final class TrainedBroker implements AutoCloseable {
     private static final String LISTENER = "listener ";
 
+    private final Path folder;
     private final Process process;
     private final BufferedReader answers;
 
@@ -25,6 +30,7 @@ final class TrainedBroker implements AutoCloseable {
      * @param folder the configuration directory, which also contains the data directory
      */
     TrainedBroker(List<String> command, Path folder) throws IOException {
+        this.folder = folder;
         var words = new ArrayList<>(command);
         words.addAll(List.of("--conf", folder.toString(), "--data", data(folder).toString()));
         var builder = new ProcessBuilder(words).redirectError(Redirect.INHERIT);
@@ -57,7 +63,34 @@ final class TrainedBroker implements AutoCloseable {
 
     /** Lets a protocol's own client exchange messages, and returns the line that reports it. */
     String exchange(String protocol, int messages) throws IOException {
-        process.outputWriter().append(protocol + " " + messages + "\n").flush();
+        return request(protocol, Integer.toString(messages));
+    }
+
+    /** Lets three Raft logs replicate entries, and returns the line that reports it. */
+    String replicate(int entries) throws IOException {
+        ClusterKeyFile.create(folder.resolve("cluster.key"));
+        String arguments;
+        try (var first = freePort();
+                var second = freePort();
+                var third = freePort()) {
+            arguments =
+                    entries
+                            + " "
+                            + first.getLocalPort()
+                            + " "
+                            + second.getLocalPort()
+                            + " "
+                            + third.getLocalPort();
+        }
+        return request("replication", arguments);
+    }
+
+    private static ServerSocket freePort() throws IOException {
+        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    private String request(String protocol, String arguments) throws IOException {
+        process.outputWriter().append(protocol + " " + arguments + "\n").flush();
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (line.startsWith(protocol + ": ")) {
                 return line;

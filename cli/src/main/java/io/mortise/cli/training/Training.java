@@ -24,6 +24,9 @@ public final class Training {
     /** RocketMQ's client waits for each message to be durable, so it sends fewer. */
     private static final int ROCKETMQ_MESSAGES = 300;
 
+    /** These fill more than one segment of the Raft log. */
+    private static final int REPLICATED_ENTRIES = 100;
+
     /** The default settings, written out so that YAML parsing is trained too. */
     private static final String CONFIGURATION =
             """
@@ -74,6 +77,10 @@ public final class Training {
             }
             results.add(exchangeByHttp(adminPort, folder));
             results.add(broker.exchange("rocketmq", Math.min(messages, ROCKETMQ_MESSAGES)));
+            // With Serial, each start would load these classes, also that of a single node.
+            if (command.contains("-XX:+UseZGC")) {
+                results.add(broker.replicate(Math.min(messages, REPLICATED_ENTRIES)));
+            }
             results.forEach(System.out::println);
             broker.finish();
         }

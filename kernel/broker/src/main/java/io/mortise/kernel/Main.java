@@ -328,7 +328,7 @@ public final class Main {
         }
         if (training) {
             builder.config(conf(directories).config().onFreePorts());
-            TrainingRun.serve(builder, Main::logReadiness);
+            TrainingRun.serve(builder, conf(directories).path(), Main::logReadiness);
             return 0;
         }
         GcWatchdog.start();

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code mortise train} of the distribution, and a start with the cache that it makes. */
 @Tag("system")
@@ -50,6 +51,16 @@ final class TrainingTest {
                         "amqp: 300 messages sent and received",
                         "admin: 10 messages sent and received",
                         "rocketmq: 300 messages sent and received");
+        boolean forClusters = heap.equals("-Xmx2g");
+        assertThat(said.contains("replication: 100 entries applied"))
+                .as(said)
+                .isEqualTo(forClusters);
+        try (Stream<Path> caches = Files.list(staged.resolve("lib/cache"))) {
+            String cache =
+                    Files.readString(caches.findFirst().orElseThrow(), StandardCharsets.ISO_8859_1);
+            assertThat(cache.contains("ratis/grpc/server/GrpcLogAppender$StreamObservers"))
+                    .isEqualTo(forClusters);
+        }
         assertThat(folder.resolve("disk")).as("of the user's broker").doesNotExist();
 
         Path home = Files.move(staged, folder.resolve("installed"));

@@ -21,7 +21,13 @@ final class RatisProperties {
     static final int REQUEST_BYTES = 4 << 20;
 
     private static final int SEGMENT_BYTES = 8 << 20;
-    private static final int PREALLOCATED_BYTES = 1 << 20;
+
+    /**
+     * Ratis writes this many zeros ahead, which the next force sends to the disk. Larger entries
+     * overwrite their zeros before that.
+     */
+    private static final int PREALLOCATED_BYTES = 64 << 10;
+
     private static final int QUEUE_BYTES = 16 << 20;
 
     private RatisProperties() {}

@@ -31,14 +31,14 @@ import java.util.function.LongSupplier;
  * entry is never proposed twice.
  *
  * <p>An entry costs each member about the same CPU however few messages it carries, so the entry
- * after a small one waits for its commit. A message that finds the log idle does not wait.
+ * after one that is not full waits for its commit. A message that finds the log idle does not wait.
  *
  * <p>One dedicated thread calls {@link #run}. A simulation calls {@link #runOnce} instead.
  */
 public final class EntryProposer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(EntryProposer.class);
 
-    /** The longest time for which the entry after a small one waits for its commit. */
+    /** The longest time for which an entry waits for the commit of its predecessor. */
     private static final long MAX_WAIT_NANOS = 8_000_000;
 
     /** An operation other than batches, and the stage that completes when it is applied. */
@@ -187,9 +187,9 @@ public final class EntryProposer implements Runnable {
         releaseBody();
     }
 
-    /** Lets messages accumulate until the last entry is applied, unless it is large. */
+    /** Lets messages accumulate until the last entry is applied, unless it is full. */
     private void awaitNextEntry() {
-        if (bodyBytes >= options.entryBytes() / 4) {
+        if (bodyBytes >= options.entryBytes()) {
             return;
         }
         long deadlineNanos = clock.nanoTime() + MAX_WAIT_NANOS;

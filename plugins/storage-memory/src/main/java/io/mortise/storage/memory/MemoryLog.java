@@ -24,6 +24,9 @@ final class MemoryLog implements LogStorage {
     private static final int FIRST_BLOCK = 4 << 10;
     private static final int MAX_BLOCK_BYTES = 256 << 10;
 
+    /** A log with this many blocks gets larger ones, because freeing a block stops each thread. */
+    private static final int MANY_BLOCKS = 32;
+
     private final MemoryEngine engine;
     private final LogId id;
     private final String name;
@@ -131,7 +134,8 @@ final class MemoryLog implements LogStorage {
         int capacity = Math.max(length, Math.min(nextCapacity, Math.max(FIRST_BLOCK, extentBytes)));
         engine.take(this, capacity);
         var block = new MemoryBlock(budget, capacity, endOffset);
-        nextCapacity = Math.min(MAX_BLOCK_BYTES, nextCapacity * 2);
+        int maxCapacity = blocks.size() < MANY_BLOCKS ? MAX_BLOCK_BYTES : MAX_BLOCK_BYTES * 4;
+        nextCapacity = Math.min(maxCapacity, nextCapacity * 2);
         blocks.add(block);
         blockOpen = true;
         return block;

@@ -34,6 +34,15 @@ public interface LinkConnector extends SourceConnector {
     boolean followsDeletions(Settings settings);
 
     /**
+     * Returns true if the user accepts the remote cluster's word for a message's publisher and
+     * routing. Only then is {@link LinkTask#isBrokerBuilt} called, and the link's author needs the
+     * right to alter the cluster.
+     */
+    default boolean trustsSource(Settings settings) {
+        return false;
+    }
+
+    /**
      * Returns the groups whose offsets follow the source, as names or as prefixes that end in
      * {@code *}. The broker checks the rights of the link's author to them.
      */

@@ -40,6 +40,14 @@ public interface LinkTask extends SourceTask {
     List<Span> spans();
 
     /**
+     * Returns true if a record of the last {@link #poll} was in a batch that a remote Mortise has
+     * built, so that its reserved headers are valid.
+     */
+    default boolean isBrokerBuilt(SourceRecord record) {
+        return false;
+    }
+
+    /**
      * Returns the committed offsets of the groups that {@link LinkConnector#groups} selects, by
      * group. They are limited to the assigned partitions that still continue their copies.
      *

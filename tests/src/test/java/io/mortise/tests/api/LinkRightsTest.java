@@ -55,6 +55,7 @@ class LinkRightsTest {
 
             api.call(author, 200, "POST", "/connectors", link("billing"));
             api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'groups': 'other'}}");
+            api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'trusted': 'true'}}");
 
             String operator = author(api, "operator", List.of());
             for (String action : List.of("verification", "promote", "revert")) {

@@ -63,7 +63,8 @@ class OpenApiTest {
             class Link implements LinkConnector, LinkTask, LinkRemote {
                 public String name() { return "link"; }
                 public String description() { return "Finds one empty topic."; }
-                public List<Setting> settings() { return List.of(Setting.list("groups", "Groups.")); }
+                public List<Setting> settings() { return List.of(Setting.list("groups", "Groups."), Setting.flag("trusted", "Trust.")); }
+                public boolean trustsSource(Settings settings) { return settings.has("trusted"); }
                 public void test(TaskContext context) {}
                 public Guarantee guarantee(Settings settings) { return Guarantee.EXACTLY_ONCE; }
                 public String compression(Settings settings) { return "none"; }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,12 @@ final class DisasterRecoveryPageTest {
                 var terminal = new Terminal(site);
                 var browser = new Browser(second)) {
             fill(first);
-            terminal.run(block(0).replace("first.example.com:9092", first.bootstrap()));
+            ChildProcess.run(
+                    "echo forged | kcat -P -t sensors -k door -H m.c=boss -b " + first.bootstrap());
+            String create = block(0).replace("first.example.com:9092", first.bootstrap());
+            terminal.run(create.replace("source.trusted: true", ""));
+            Await.until("the refusal", PAUSE, () -> status(second).contains("Set source.trusted"));
+            second.command("connector", "update", "first", "--set", "source.trusted=true");
             for (String topic : List.of("orders", "sensors")) {
                 List<String> source = KafkaContent.of(first.bootstrap(), topic);
                 Await.until(
@@ -56,11 +62,11 @@ final class DisasterRecoveryPageTest {
             assertThat(billing(second)).containsExactly("2", "3");
             assertThat(second.command("session", "list")).doesNotContain("device");
             assertThat(second.command("queue", "list")).doesNotContain("jobs");
-            assertThat(
-                            ChildProcess.run(
-                                    "kcat -C -e -q -t sensors -f '%k %s\\n' -b "
-                                            + second.bootstrap()))
-                    .containsExactly("door open");
+            String replay =
+                    "mosquitto_sub -V 5 -q 2 -t '$replay/1h/sensors/#' -C 2 -F '%q %p [%P]' -p ";
+            assertThat(ChildProcess.run(replay + second.mqttPort()))
+                    .containsExactlyInAnyOrder("2 open []", "1 forged [m.c:boss]");
+            assertThat(terminal.run(block(3))).contains("is removed");
         }
     }
 
@@ -73,12 +79,12 @@ final class DisasterRecoveryPageTest {
                 topics: {defaults: {remote.storage.enable: true}}
                 """
                         .formatted(Files.createDirectory(folder.resolve("store")));
-        recover(store, block(3), block(4));
+        recover(store, block(4), block(5));
     }
 
     @Test
     void aBackupRestoresEverythingUpToItsCreation() throws Exception {
-        recover("", block(5), block(6));
+        recover("", block(6), block(7));
     }
 
     private void recover(String config, String before, String after) throws Exception {
@@ -107,9 +113,17 @@ final class DisasterRecoveryPageTest {
         assertThat(billing(broker)).containsExactly("1");
         produce(broker, "2");
         ChildProcess.run(subscriber(broker) + " -E");
-        ChildProcess.run("mosquitto_pub -t sensors/door -m open -q 1 -p " + broker.mqttPort());
+        ChildProcess.run("mosquitto_pub -t sensors/door -m open -q 2 -p " + broker.mqttPort());
         ChildProcess.run("amqp-declare-queue -d -q jobs" + amqp(broker));
         ChildProcess.run("amqp-publish -p -r jobs -b job" + amqp(broker));
+    }
+
+    private static String status(BrokerProcess broker) {
+        try {
+            return broker.command("link", "status", "first");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void produce(BrokerProcess broker, String value) throws Exception {
@@ -132,7 +146,7 @@ final class DisasterRecoveryPageTest {
 
     private static String block(int index) throws IOException {
         List<String> blocks = Terminal.blocks(PAGE, "sh");
-        assertThat(blocks).as("the blocks that these tests run").hasSize(7);
+        assertThat(blocks).as("the blocks that these tests run").hasSize(8);
         return blocks.get(index);
     }
 }

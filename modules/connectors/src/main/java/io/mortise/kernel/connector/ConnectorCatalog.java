@@ -157,6 +157,12 @@ public final class ConnectorCatalog {
         return plugin == null ? List.of() : checks.linkedGroups(plugin, definition);
     }
 
+    /** Returns true for a link that believes the reserved headers of its source. */
+    public boolean trustsSource(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin != null && checks.trustsSource(plugin, definition);
+    }
+
     /**
      * Returns the topics that a processor uses as tables. Empty in the cases of {@link #outputs}.
      */

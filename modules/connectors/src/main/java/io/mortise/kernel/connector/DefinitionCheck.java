@@ -243,17 +243,30 @@ final class DefinitionCheck {
 
     /** Returns the groups of a link with valid settings, and otherwise an empty list. */
     List<String> linkedGroups(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        return askLink(plugin, definition, LinkConnector::groups, List.of());
+    }
+
+    /** Returns true for a valid link that believes the reserved headers of its source. */
+    boolean trustsSource(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        return askLink(plugin, definition, LinkConnector::trustsSource, false);
+    }
+
+    private <T> T askLink(
+            ConnectorPlugin plugin,
+            ConnectorDefinition definition,
+            BiFunction<LinkConnector, Settings, T> question,
+            T otherwise) {
         return PluginCall.call(
                 plugin.context(),
                 Redaction.NONE,
                 () -> {
                     if (!(plugin.connector(definition.settings()) instanceof LinkConnector link)) {
-                        return List.of();
+                        return otherwise;
                     }
                     var checked = settings.check(link, definition.settings());
                     return checked.faults().isEmpty()
-                            ? link.groups(checked.connector())
-                            : List.of();
+                            ? question.apply(link, checked.connector())
+                            : otherwise;
                 });
     }
 

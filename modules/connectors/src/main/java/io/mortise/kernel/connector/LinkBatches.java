@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderEncoder;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SourceRecord;
@@ -11,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Encodes the records of a link in batches that cover all offsets, as engines require. The offsets
@@ -25,6 +27,7 @@ final class LinkBatches {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
     private final int codec;
+    private final Predicate<SourceRecord> brokerBuilt;
     private final BatchBuilder builder = new BatchBuilder();
     private final ByteBuf headers = Unpooled.buffer();
 
@@ -34,7 +37,13 @@ final class LinkBatches {
         void append(ByteBuf batch, long baseOffset) throws InterruptedException;
     }
 
-    LinkBatches(String compression) {
+    /**
+     * Creates the encoder.
+     *
+     * @param brokerBuilt accepts the records whose reserved headers are valid
+     */
+    LinkBatches(String compression, Predicate<SourceRecord> brokerBuilt) {
+        this.brokerBuilt = brokerBuilt;
         codec = CODECS.indexOf(compression);
         if (codec < 0) {
             throw new IllegalArgumentException("unknown compression codec " + compression);
@@ -56,9 +65,12 @@ final class LinkBatches {
         while (base < to) {
             long end = base + Math.min(to - base, MAX_OFFSETS);
             long next = base;
-            builder.begin(bytes.clear(), 0);
+            boolean built = index < offsets.length && brokerBuilt.test(records.get(index));
+            builder.begin(bytes.clear(), built ? BatchFormat.BROKER_BUILT : 0);
             for (; index < offsets.length && offsets[index] < end; index++) {
-                if (!add(records.get(index), (int) (offsets[index] - next))) {
+                SourceRecord record = records.get(index);
+                if (brokerBuilt.test(record) != built
+                        || !add(record, (int) (offsets[index] - next))) {
                     end = next;
                     break;
                 }

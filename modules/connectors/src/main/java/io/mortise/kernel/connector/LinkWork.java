@@ -76,10 +76,15 @@ final class LinkWork implements TaskThread.Work {
                         group.definition(),
                         followsDeletions,
                         this::isShare);
-        this.batches = new LinkBatches(connector.compression(context.settings()));
         this.links = ((LocalBackend) group.backend()).links(); // A link runs on the active node.
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
+        this.batches =
+                new LinkBatches(
+                        connector.compression(context.settings()),
+                        connector.trustsSource(context.settings())
+                                ? task::isBrokerBuilt
+                                : _ -> false);
         this.registration = links.add(context.connector(), groups);
     }
 

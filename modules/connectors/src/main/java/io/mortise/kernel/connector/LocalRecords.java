@@ -29,6 +29,7 @@ final class LocalRecords {
         this.expected = from;
         long first = Math.max(from, partition.logStartOffset());
         reader = new SinkReader(partition, true, scheduler, LogPosition.at(first), null);
+        reader.keepReservedHeaders();
     }
 
     /** Returns the next record below an offset, or null if there is none yet. */

@@ -62,6 +62,7 @@ final class SinkReader {
 
     private int taken;
     private long waitingBytes;
+    private boolean keepsReservedHeaders;
     private long lastStamp = OrderStamp.NONE;
 
     /**
@@ -112,6 +113,11 @@ final class SinkReader {
         this.name = new SinkPartition(partition.topic().name(), partition.index());
         this.safe = log.position();
         this.began = neededFrom();
+    }
+
+    /** Returns the broker's reserved headers too, as a Kafka consumer gets them. */
+    void keepReservedHeaders() {
+        keepsReservedHeaders = true;
     }
 
     SinkPartition name() {
@@ -346,7 +352,7 @@ final class SinkReader {
             if (records.offset() >= from) {
                 long stamp = records.orderStamp();
                 lastStamp = Math.max(lastStamp, stamp);
-                List<Header> found = headers(brokerBuilt);
+                List<Header> found = headers(brokerBuilt && !keepsReservedHeaders);
                 String origin = letters == null ? partition.topic().name() : letters.origin(found);
                 SinkRecord record = origin == null ? null : record(origin, found);
                 if (record != null && selection != null) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 /** Copies topics of a remote Kafka cluster with their offsets and configs. */
 final class KafkaLink extends KafkaReader implements LinkConnector {
     static final String GROUPS = "source.groups";
+    static final String TRUSTED = "source.trusted";
     static final String EXCLUDED_CONFIGS = "topic.configs.exclude";
     private static final String COMPRESSION = "compression";
     private static final String FOLLOW_DELETIONS = "follow.deletions";
@@ -47,6 +48,11 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                                 GROUPS,
                                 "The consumer groups whose offsets follow: names, and prefixes that"
                                         + " end in *."),
+                        Setting.flag(
+                                TRUSTED,
+                                "Whether the source is a Mortise whose messages keep their QoS,"
+                                        + " expiry, publisher and other properties. Required once a"
+                                        + " topic has such messages."),
                         Setting.list(
                                 EXCLUDED_CONFIGS,
                                 "Topic configs that do not follow the source, such as"
@@ -89,6 +95,11 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
     @Override
     public boolean followsDeletions(Settings settings) {
         return settings.flag(FOLLOW_DELETIONS);
+    }
+
+    @Override
+    public boolean trustsSource(Settings settings) {
+        return settings.has(TRUSTED) && settings.flag(TRUSTED);
     }
 
     @Override

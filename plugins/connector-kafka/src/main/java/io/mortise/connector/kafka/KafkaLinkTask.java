@@ -20,13 +20,14 @@ import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,8 @@ final class KafkaLinkTask implements LinkTask {
     private static final String NO_EPOCH = "-1";
 
     private final Settings settings;
-    private final MetadataWatch watch = new MetadataWatch();
+    private final BrokerBuiltRecords built = new BrokerBuiltRecords();
+    private final MetadataWatch watch = new MetadataWatch(built);
     private final Map<TopicPartition, Cursor> cursors = new HashMap<>();
     private final Map<String, RemoteTopic> topics = new HashMap<>();
     private final List<Span> spans = new ArrayList<>();
@@ -65,14 +67,21 @@ final class KafkaLinkTask implements LinkTask {
     /** The last range of each partition that was deleted unread. Kept across reconnections. */
     private final Map<TopicPartition, Range> missed = new HashMap<>();
 
+    /** The records of the last poll that a trusted source has built. */
+    private final Set<SourceRecord> trusted = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private @Nullable Admin admin;
     private @Nullable RemoteTopics remote;
 
     /** Notices metadata updates, of which the consumer informs its deserializers. */
-    private static final class MetadataWatch extends ByteArrayDeserializer
+    private static final class MetadataWatch extends BrokerBuiltRecords.Deserializer
             implements ClusterResourceListener {
         private final AtomicBoolean updated = new AtomicBoolean();
+
+        MetadataWatch(BrokerBuiltRecords built) {
+            built.super();
+        }
 
         @Override
         public void onUpdate(ClusterResource cluster) {
@@ -94,7 +103,8 @@ final class KafkaLinkTask implements LinkTask {
             remote = new RemoteTopics(admin, settings);
             consumer =
                     new KafkaConsumer<>(
-                            LinkClients.consumer(settings), watch, new ByteArrayDeserializer());
+                            LinkClients.consumer(settings), watch, built.new Deserializer());
+            built.observe(consumer);
         } catch (RuntimeException e) {
             throw Cluster.explain(e);
         }
@@ -194,6 +204,8 @@ final class KafkaLinkTask implements LinkTask {
 
     private List<SourceRecord> fetch() throws ExecutionException, InterruptedException {
         List<SourceRecord> records = new ArrayList<>();
+        built.clear();
+        trusted.clear();
         try {
             ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
             polled.nextOffsets()
@@ -230,10 +242,30 @@ final class KafkaLinkTask implements LinkTask {
                             record.value(),
                             LinkClients.headers(record),
                             null));
+            if (built.contains(record) && trustsSource(from.topic())) {
+                trusted.add(records.getLast());
+            }
         }
         String epoch = next.leaderEpoch().map(String::valueOf).orElse(NO_EPOCH);
         long remoteEnd = next.offset() + consumer.currentLag(from).orElse(0);
         spans.add(new Span(move(from, next.offset(), epoch), offsets, remoteEnd));
+    }
+
+    /** Fails unless the user has chosen, because a copied record cannot be corrected. */
+    private boolean trustsSource(String topic) {
+        if (!settings.has(KafkaLink.TRUSTED)) {
+            throw new IllegalStateException(
+                    ("topic '%s' has messages that a Mortise has received by another protocol than"
+                         + " Kafka's. Set %s to true to keep their properties, or to false to copy"
+                         + " those as ordinary headers")
+                            .formatted(topic, KafkaLink.TRUSTED));
+        }
+        return settings.flag(KafkaLink.TRUSTED);
+    }
+
+    @Override
+    public boolean isBrokerBuilt(SourceRecord record) {
+        return !trusted.isEmpty() && trusted.contains(record);
     }
 
     private Cursor move(TopicPartition partition, long offset, String checkpoint) {

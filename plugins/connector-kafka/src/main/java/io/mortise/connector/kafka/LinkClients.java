@@ -41,6 +41,7 @@ final class LinkClients {
         config.put("isolation.level", "read_committed");
         config.put("allow.auto.create.topics", false);
         config.put("enable.auto.commit", false);
+        config.put("group.protocol", "classic"); // See BrokerBuiltRecords. No group is joined.
         config.put("auto.offset.reset", "none");
         return config;
     }

@@ -175,6 +175,13 @@ final class ConnectorRoutes {
         if (connectors.catalog().isLink(connector)) {
             LINK_OPERATIONS.forEach(operation -> requireOnTopics(rights, connector, operation));
             judgeGroups(rights, connector);
+            if (connectors.catalog().trustsSource(connector)
+                    && rights.onBroker(Operation.ALTER) != null) {
+                throw new RefusedException(
+                        Reason.NOT_AUTHORIZED,
+                        "a trusted source can name any publisher, so it needs 'alter' on the"
+                                + " cluster");
+            }
         }
         for (String table : connectors.catalog().tables(connector)) {
             rights.requireWholeTopic(connector.tenant(), Operation.READ, table);

@@ -1,0 +1,89 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.connector.kafka;
+
+import io.mortise.spi.record.BatchHeader;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+
+/**
+ * Finds the consumed records whose batches a Mortise source has built, and whose {@code m.*}
+ * headers therefore did not come from a client. Kafka's consumer does not show the attributes of a
+ * batch, so this deserializer reads them from the consumer's private fields. Confined to the
+ * consumer's thread.
+ */
+final class BrokerBuiltRecords {
+    private static final String INTERNALS = "org.apache.kafka.clients.consumer.internals.";
+    private static final int ATTRIBUTES_INDEX = 21;
+
+    private final Field delegate = field(KafkaConsumer.class.getName(), "delegate");
+    private final Field fetcher = field(INTERNALS + "ClassicKafkaConsumer", "fetcher");
+    private final Field fetchBuffer = field(INTERNALS + "AbstractFetch", "fetchBuffer");
+    private final Field currentFetch = field(INTERNALS + "FetchBuffer", "nextInLineFetch");
+    private final Field currentBatch = field(INTERNALS + "CompletedFetch", "currentBatch");
+    private final Field batchBytes =
+            field("org.apache.kafka.common.record.internal.DefaultRecordBatch", "buffer");
+
+    /** A record's headers are the only part of it that a deserializer sees. */
+    private final Set<Headers> found = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private @Nullable Object buffer;
+
+    /** Copies a key or value, and notes its record. A broker builds no record that lacks both. */
+    class Deserializer extends ByteArrayDeserializer {
+        @Override
+        public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
+            Object batch = get(currentBatch, get(currentFetch, buffer));
+            if (batchBytes.getDeclaringClass().isInstance(batch)
+                    && (((ByteBuffer) get(batchBytes, batch)).getShort(ATTRIBUTES_INDEX)
+                                    & BatchHeader.BROKER_BUILT)
+                            != 0) {
+                found.add(headers);
+            }
+            return super.deserialize(topic, headers, data);
+        }
+    }
+
+    /** Begins to observe a consumer of the classic group protocol that has these deserializers. */
+    void observe(KafkaConsumer<?, ?> consumer) {
+        buffer = get(fetchBuffer, get(fetcher, get(delegate, consumer)));
+    }
+
+    boolean contains(ConsumerRecord<?, ?> record) {
+        return found.contains(record.headers());
+    }
+
+    /** Forgets the records so far. */
+    void clear() {
+        found.clear();
+    }
+
+    private static Object get(Field field, @Nullable Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Field field(String owner, String name) {
+        try {
+            Field field = Class.forName(owner).getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Kafka's client is not supported", e);
+        }
+    }
+}

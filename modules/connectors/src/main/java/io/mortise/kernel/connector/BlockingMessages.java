@@ -16,6 +16,7 @@ import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * A blocking reader of the batches of one partition that contain messages. It reads either in
@@ -138,21 +139,27 @@ final class BlockingMessages {
      * @throws RefusedException if the log cannot be read now
      */
     void read(Visitor visitor) throws IOException {
+        read(visitor, () -> false);
+    }
+
+    /** Like the other overload, but ends the read after a batch that makes the visitor full. */
+    void read(Visitor visitor, BooleanSupplier isFull) throws IOException {
         localStart = partition.localStartOffset();
         int bytes = byOffset ? fetchBytes : order.beginRead(fetchBytes);
         try (FetchedBatches batches = cursor.read(order.next(), bytes)) {
             messages.begin(batches);
             long end;
             do {
-                end = walk(batches, order.next(), visitor);
-            } while (order.walked(batches, end));
+                end = walk(batches, order.next(), visitor, isFull);
+            } while (order.walked(batches, end) && !isFull.getAsBoolean());
         }
     }
 
     /**
      * Visits the batches starting at {@code from}, and returns the offset at which the walk ended.
      */
-    private long walk(FetchedBatches batches, long from, Visitor visitor) throws IOException {
+    private long walk(FetchedBatches batches, long from, Visitor visitor, BooleanSupplier isFull)
+            throws IOException {
         for (FetchedBatches.Part part : batches.parts()) {
             ByteBuf bytes = ((FetchedBatches.Memory) part).bytes();
             int index = bytes.readerIndex();
@@ -162,6 +169,9 @@ final class BlockingMessages {
                     return Math.max(from, BatchFormat.baseOffset(bytes, index));
                 } else if (verdict == BatchAction.SHOW) {
                     visitor.batch(bytes, index, from, order.isRewound() ? order.offset() : -1);
+                    if (isFull.getAsBoolean()) {
+                        return BatchFormat.nextOffset(bytes, index);
+                    }
                 }
             }
         }

@@ -46,6 +46,9 @@ final class SinkReader {
     static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
+    /** A read ends at this size, because its compressed batches can be far larger in memory. */
+    private static final int MAX_DECODED_BYTES = 8 << 20;
+
     private final Partition partition;
     private final BlockingMessages log;
     private final RecordCursor records = new RecordCursor();
@@ -223,7 +226,7 @@ final class SinkReader {
     /** Reads from the log once, and decodes the records. */
     void read() throws ReadRefusedException, IOException {
         try {
-            log.read(this::decode);
+            log.read(this::decode, () -> waitingBytes >= MAX_DECODED_BYTES);
         } catch (RefusedException e) {
             if (e.refusal().reason() == Reason.NOT_AUTHORIZED) {
                 throw e; // A retry cannot pass the guard.

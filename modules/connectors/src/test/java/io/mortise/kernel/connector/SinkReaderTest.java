@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
@@ -18,12 +19,40 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
 
 /** What a connector is handed of a log that is not whole. */
 class SinkReaderTest {
+    private static final int GZIP = 1;
+
     private final Scheduler atOnce = new AtOnce();
     private final MemoryPartition log =
             new MemoryTopics(atOnce).add("t", 1).partitions().getFirst();
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadOfHighlyCompressedBatchesIsLimitedInMemory(boolean byOffset) throws Exception {
+        for (int i = 0; i < 30; i++) {
+            append("x".repeat(1 << 20));
+        }
+        var reader = new SinkReader(log, byOffset, atOnce, LogPosition.at(0), null);
+        List<Long> offsets = new ArrayList<>();
+
+        while (reader.needsRead()) {
+            reader.read();
+            assertThat(reader.waitingBytes()).isLessThan(10 << 20);
+            while (reader.hasNext()) {
+                offsets.add(reader.next().record().offset());
+            }
+        }
+
+        assertThat(offsets).isEqualTo(LongStream.range(0, 30).boxed().toList());
+    }
 
     private void append(String value) {
         ByteBuf batch = Unpooled.buffer();
@@ -31,7 +60,7 @@ class SinkReaderTest {
         builder.begin(batch);
         ByteBuf payload = Unpooled.copiedBuffer(value, UTF_8);
         builder.append(1, null, payload, Unpooled.EMPTY_BUFFER, 0);
-        builder.finish();
+        builder.finishCompressed(GZIP);
         log.append(batch, -1, Origin.BROKER, AckLevel.DURABLE, Runnable::run, null);
     }
 

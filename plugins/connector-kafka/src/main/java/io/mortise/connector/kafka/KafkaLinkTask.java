@@ -207,9 +207,7 @@ final class KafkaLinkTask implements LinkTask {
         built.clear();
         trusted.clear();
         try {
-            ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
-            polled.nextOffsets()
-                    .forEach((from, next) -> collect(from, polled.records(from), next, records));
+            pollInto(records);
         } catch (LogTruncationException e) {
             e.partitions().forEach(this::diverge);
         } catch (OffsetOutOfRangeException e) {
@@ -222,6 +220,18 @@ final class KafkaLinkTask implements LinkTask {
             consumer.assign(cursors.keySet());
         }
         return records;
+    }
+
+    /** The consumer has moved past the gathered records, also if a later poll has failed. */
+    private void pollInto(List<SourceRecord> records) {
+        var polls = new GatheredPolls();
+        try {
+            polls.gather(consumer, WAIT);
+        } finally {
+            ConsumerRecords<byte[], byte[]> polled = polls.result();
+            polled.nextOffsets()
+                    .forEach((from, next) -> collect(from, polled.records(from), next, records));
+        }
     }
 
     private void collect(

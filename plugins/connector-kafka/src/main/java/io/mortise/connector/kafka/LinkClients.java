@@ -37,7 +37,7 @@ final class LinkClients {
 
     static Map<String, Object> consumer(Settings settings) {
         Map<String, Object> config = common(settings);
-        config.putIfAbsent("max.poll.records", 10_000);
+        config.putIfAbsent("max.poll.records", GatheredPolls.POLL_RECORDS);
         config.put("isolation.level", "read_committed");
         config.put("allow.auto.create.topics", false);
         config.put("enable.auto.commit", false);

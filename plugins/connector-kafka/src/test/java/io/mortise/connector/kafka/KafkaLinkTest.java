@@ -5,6 +5,8 @@ package io.mortise.connector.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.FolderCopy;
 import io.mortise.connector.testing.KafkaContent;
@@ -145,6 +147,33 @@ class KafkaLinkTest extends LinkFixture {
                         .as(codec)
                         .isBetween(1L, bytes(source, "size." + codec) * 12 / 10);
             }
+        }
+    }
+
+    @Test
+    void aTopicThatExceedsTheHeapOnceDecompressedIsCopiedAndVerified() throws Exception {
+        create("inflating", 1, Map.of());
+        String value = "nothing to report ".repeat(5_000);
+        Map<String, Object> batching = Map.of("compression.type", "zstd", "batch.size", 500_000);
+        try (var producer = producer(kafka.bootstrap(), batching)) {
+            for (int i = 0; i < 9_000; i++) {
+                producer.send(new ProducerRecord<>("inflating", value));
+            }
+        }
+
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "inflating", "");
+
+            ConnectorBroker.await(
+                    () ->
+                            broker.request("GET", "/connectors/old", null)
+                                            .at("/status/lag/0/position")
+                                            .asInt()
+                                    == 9_000,
+                    () -> "the copy is incomplete");
+            JsonNode report = verify(broker);
+            assertThat(report.path("state").asText()).as("%s", report).isEqualTo("EQUAL");
+            assertThat(report.at("/topics/0/records").asInt()).isEqualTo(9_000);
         }
     }
 

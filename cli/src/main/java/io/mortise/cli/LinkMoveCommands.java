@@ -96,7 +96,7 @@ final class LinkMoveCommands {
 
     @Command(
             name = "verify",
-            description = "Compares the copies with the source. Fails at the first difference.")
+            description = "Compares the copies with the source. Fails if a topic differs.")
     static final class Verify extends ForTopics {
         @Override
         void run(ControlClient broker) {
@@ -178,12 +178,12 @@ final class LinkMoveCommands {
     @Command(
             name = "revert",
             description =
-                    "Makes promoted topics read-only, copies the rest back, and sets the groups'"
-                            + " offsets in the source.")
+                    "Makes promoted topics read-only, copies the rest back, and sets the offsets"
+                            + " of moved groups in the source.")
     static final class Revert extends ForTopics {
         @Option(
                 names = "--force",
-                description = "Also if groups must repeat records, or records have expired here.")
+                description = "Also if groups must repeat records, or some records cannot return.")
         private boolean force;
 
         @Override

@@ -11,6 +11,7 @@ import io.mortise.manifest.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,6 +82,14 @@ final class ConnectorKind implements Kind {
             }
             return Map.of();
         }
+    }
+
+    /** Returns the names of the topics that the tenant's links have promoted. */
+    static Set<String> promotedTopics(TenantApi api) {
+        Set<String> names = new HashSet<>();
+        all(api).values()
+                .forEach(it -> names.addAll(it.path("promoted").findValuesAsText("topic")));
+        return names;
     }
 
     @Override

@@ -74,7 +74,11 @@ final class TopicKind implements Kind {
         }
         existing.keySet().removeIf(OF_AMQP.asMatchPredicate());
         existing.values().removeIf(TopicKind::isLinked);
-        for (String name : planner.surplus(this, existing.keySet())) {
+        List<String> surplus = new ArrayList<>(planner.surplus(this, existing.keySet()));
+        if (!surplus.isEmpty()) { // A manifest from before a promotion does not have the topic.
+            surplus.removeAll(ConnectorKind.promotedTopics(api));
+        }
+        for (String name : surplus) {
             planner.addDeletionOfData(
                     Stage.DELETE_DATA,
                     planner.change(Change.Action.DELETE, this, name, List.of()),

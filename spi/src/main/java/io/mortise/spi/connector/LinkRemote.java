@@ -8,13 +8,15 @@ import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * A connection to the source of a link, for all but the copying itself: to verify the copy, to
  * watch promoted topics, and to write back. It connects at its first use, and is used by one thread
  * at a time. Methods block, and throw a {@link RetriableException} if the source is unavailable.
- * After any exception, the broker only calls {@link #close}.
+ * After any exception but a {@link RefusedWriteException}, the broker only calls {@link #close}.
  *
  * @since 1.1
  */
@@ -33,11 +35,15 @@ public interface LinkRemote extends AutoCloseable {
      * Begins a transaction, and writes each record to the partition that it names.
      *
      * @return the offset that each record has in the source
+     * @throws RefusedWriteException if the source refuses a record or a topic
      */
     long[] write(List<SinkRecord> records) throws Exception;
 
     /** Commits the transaction. After an exception, its outcome is unknown. */
     void commit() throws Exception;
+
+    /** Returns the committed offsets of groups in the source. An unknown group has none. */
+    Map<String, List<GroupOffset>> committedOffsets(Set<String> groups) throws Exception;
 
     /** Sets offsets of a group in the source. Fails if the group has members. */
     void commitOffsets(String group, List<GroupOffset> offsets) throws Exception;

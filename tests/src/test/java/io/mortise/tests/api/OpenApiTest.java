@@ -86,6 +86,7 @@ class OpenApiTest {
                 public void fence() {}
                 public long[] write(List<SinkRecord> records) { return new long[0]; }
                 public void commit() {}
+                public Map<String, List<GroupOffset>> committedOffsets(java.util.Set<String> groups) { return Map.of(); }
                 public void commitOffsets(String group, List<GroupOffset> offsets) {}
                 public void assign(List<Cursor> cursors) {}
                 public List<SourceRecord> poll() { return List.of(); }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -62,6 +64,7 @@ final class MovingFromKafkaTest {
             startAll(applications, broker.bootstrap());
             awaitProgress(applications, broker.bootstrap());
             assertThat(broker.command("link", "status", "old")).doesNotContain("problem");
+            assertPruningSparesPromotedTopics(broker);
 
             applications.stop("billing", "audit", "counter", "producer");
             terminal.run(steps.next());
@@ -76,6 +79,12 @@ final class MovingFromKafkaTest {
             applications.stop("billing", "audit", "counter");
             assertProcessedOnce(applications, old);
         }
+    }
+
+    private void assertPruningSparesPromotedTopics(BrokerProcess broker) throws IOException {
+        Path manifest = Files.writeString(folder.resolve("before.yaml"), "topics: [{name: other}]");
+        broker.command("apply", manifest.toString(), "--prune", "--delete-data");
+        assertThat(broker.command("topic", "list")).contains("other", "orders", "totals");
     }
 
     private static void createTopics(String bootstrap) throws Exception {

@@ -255,6 +255,10 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
     private void checkLimits(HeldMessageStore holding, Batch batch) {
         Topic topic = batch.topic();
         List<HeldMessage> messages = batch.messages();
+        String link = LinkOwner.of(topic);
+        if (link != null) { // The link has taken the topic while this call was waiting.
+            throw LinkOwner.readOnly(topic.name(), link).asException();
+        }
         String fullDisk = holding.fullDisk();
         if (fullDisk != null) {
             throw new RefusedException(

@@ -381,10 +381,14 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
         return opened(image -> decisions.configureLinked(image, id, changes, owner));
     }
 
-    /** Makes those of the given topics writable that the link owns, in one change. */
-    public CompletionStage<Boolean> releaseLinked(Set<TopicId> ids, String owner) {
+    /**
+     * Makes those of the given topics writable that the link owns, in one change.
+     *
+     * @param delays the {@code delivery.delay.ms} that each topic gets
+     */
+    public CompletionStage<Boolean> releaseLinked(Map<TopicId, Long> delays, String owner) {
         return metadata.change(
-                image -> new Change<>(LinkRules.release(image, owner, ids::contains), true));
+                image -> new Change<>(LinkRules.release(image, owner, delays::get), true));
     }
 
     /** Increases the number of partitions on behalf of a link. */

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /** The rules for topics that a link owns (ADR 121). Has no state. */
 public final class LinkRules {
@@ -47,14 +47,20 @@ public final class LinkRules {
         }
     }
 
-    /** Returns the records that make the chosen topics of a link writable. */
+    /**
+     * Returns the records that make the chosen topics of a link writable.
+     *
+     * @param delays returns the {@code delivery.delay.ms} for a topic, or null to leave it out
+     */
     public static List<MetadataRecord> release(
-            MetadataImage image, String owner, Predicate<TopicId> which) {
+            MetadataImage image, String owner, Function<TopicId, @Nullable Long> delays) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicEntry topic : image.topics().values()) {
-            if (owner.equals(topic.configs().get(OWNER)) && which.test(topic.id())) {
+            Long delayMillis = delays.apply(topic.id());
+            if (owner.equals(topic.configs().get(OWNER)) && delayMillis != null) {
                 Map<String, String> configs = new TreeMap<>(topic.configs());
                 configs.remove(OWNER);
+                configs.put(TopicConfigKey.DELIVERY_DELAY_MS.key, delayMillis.toString());
                 records.add(new TopicConfigured(topic.id().uuid(), configs));
             }
         }

@@ -348,7 +348,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                 image -> {
                     ConnectorDefinition old = existing(image, name);
                     List<MetadataRecord> records =
-                            new ArrayList<>(LinkRules.release(image, name, _ -> true));
+                            new ArrayList<>(LinkRules.release(image, name, _ -> 0L));
                     records.add(new ConnectorRemoved(name));
                     return new Change<>(records, old);
                 });

@@ -112,8 +112,9 @@ public final class LinkControl {
     public LinkProgress revert(ConnectorDefinition link, List<String> wanted, boolean force) {
         try (LinkHandle handle = handles.apply(link)) {
             var attempt =
-                    new LinkReturn(handle, runtime.links(), runtime.status(link.name()), force);
-            return TaskGroup.unchecked(() -> attempt.run(wanted));
+                    new LinkReturn(
+                            handle, runtime.links(), runtime.status(link.name()), wanted, force);
+            return TaskGroup.unchecked(attempt::run);
         }
     }
 

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * committed in that partition, as "LOW HIGH". The range covers the previous and the new offset, so
  * it is right whether or not the commit succeeds. A local offset outside the range is a client's.
  * Such a group, or one with members, has moved here: its notes become "moved REMOTE-OFFSET", and no
- * task commits for it again.
+ * task commits for it again until it is returned to the source.
  *
  * <p>Confined to the task's thread, except for {@link #states}, {@link #waiting} and {@link
  * #requestPass}.
@@ -50,6 +50,11 @@ import java.util.stream.Stream;
 final class LinkGroups {
     /** The maximum number of offsets that one task follows, in all groups together. */
     static final int MAX_OFFSETS = 20_000;
+
+    /** What to do about a group that has offsets of its own on both sides. */
+    static final String CONFLICT_REMEDY =
+            "To use the source's offsets, take it out of source.groups, delete it here, and put it"
+                + " back. To keep the local ones, stop its consumers there, and delete it there";
 
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String KEY_PREFIX = "group:";
@@ -126,6 +131,56 @@ final class LinkGroups {
                 && local.offset() <= Long.parseLong(range[1]);
     }
 
+    /** Returns true if the link has found that a group has moved here, in the given partition. */
+    static boolean hasMoved(Map<String, String> stored, String group, ExportedOffset local) {
+        return stored.getOrDefault(key(group, local.topic(), local.partition()), "")
+                .startsWith(MOVED);
+    }
+
+    /** Returns true if a group had this offset in the source when it moved here. */
+    static boolean hasMovedFrom(Map<String, String> stored, String group, GroupOffset remote) {
+        return (MOVED + remote.offset())
+                .equals(stored.get(key(group, remote.topic(), remote.partition())));
+    }
+
+    /**
+     * Returns the changes of the notes that let groups follow the source again. No task may be
+     * running.
+     *
+     * @param groups the local offsets of each group in the linked topics
+     */
+    static Map<String, @Nullable String> followAgain(
+            Map<String, String> stored, Map<String, List<ExportedOffset>> groups) {
+        Map<String, @Nullable String> changes = new HashMap<>();
+        stored.forEach(
+                (key, note) -> {
+                    if (key.startsWith(KEY_PREFIX)
+                            && note.startsWith(MOVED)
+                            && groups.containsKey(key.split(" ", 2)[1])) {
+                        changes.put(key, null);
+                    }
+                });
+        groups.forEach(
+                (group, offsets) -> {
+                    for (ExportedOffset local : offsets) {
+                        String key = key(group, local.topic(), local.partition());
+                        String note = stored.get(key);
+                        LongSummaryStatistics range =
+                                bounds(note == null || note.startsWith(MOVED) ? null : note)
+                                        .summaryStatistics();
+                        range.accept(local.offset());
+                        changes.put(key, range.getMin() + " " + range.getMax());
+                    }
+                });
+        return changes;
+    }
+
+    private static LongStream bounds(@Nullable String note) {
+        return Stream.ofNullable(note)
+                .flatMap(it -> Arrays.stream(it.split(" ", 2)))
+                .mapToLong(Long::parseLong);
+    }
+
     private static String key(String group, String topic, int partition) {
         return KEY_PREFIX + LinkCheckpoint.key(topic, partition) + " " + group;
     }
@@ -157,11 +212,7 @@ final class LinkGroups {
                 }
                 count += offsets.size();
                 if (count > MAX_OFFSETS) {
-                    problems.add(
-                            "group '%s' and later ones do not follow: a task keeps at most %d offsets"
-                                    .formatted(group, MAX_OFFSETS));
-                    unused.clear();
-                    break;
+                    omit(group, offsets, count - offsets.size() <= MAX_OFFSETS);
                 } else if (moved.contains(group)) {
                     leave(group, offsets);
                 } else {
@@ -178,6 +229,19 @@ final class LinkGroups {
             states = results;
             behind.values().removeIf(it -> results.get(it) == GroupState.MOVED);
             waiting = behind;
+        }
+
+        /** Leaves out a group beyond the limit, which holds up the promotion of its topics. */
+        private void omit(String group, List<GroupOffset> offsets, boolean first) {
+            if (first) {
+                problems.add(
+                        "group '%s' and later ones do not follow: a task keeps at most %d offsets"
+                                .formatted(group, MAX_OFFSETS));
+                unused.clear();
+            }
+            if (!moved.contains(group)) {
+                offsets.forEach(it -> behind.put(it.topic(), group));
+            }
         }
 
         /**
@@ -253,11 +317,7 @@ final class LinkGroups {
         /** Returns the bounds of what earlier passes may have left as the local offset. */
         private LongStream possibleOffsets(String key) {
             Long last = confirmed.get(key);
-            return last != null
-                    ? LongStream.of(last)
-                    : Stream.ofNullable(notes.get(key))
-                            .flatMap(it -> Arrays.stream(it.split(" ", 2)))
-                            .mapToLong(Long::parseLong);
+            return last != null ? LongStream.of(last) : bounds(notes.get(key));
         }
 
         private void leave(String group, List<GroupOffset> offsets) {
@@ -272,9 +332,8 @@ final class LinkGroups {
             }
             if (advanced) {
                 problems.add(
-                        ("group '%s' has moved here, but has since committed in the source. Stop"
-                                        + " its consumers there, and delete it there")
-                                .formatted(group));
+                        "group '%s' has moved here, but has since committed in the source. %s"
+                                .formatted(group, CONFLICT_REMEDY));
             }
         }
 

@@ -9,6 +9,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.LinkTask.GroupOffset;
 import io.mortise.spi.connector.LinkTask.Range;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.protocol.ConsumerGroupImports;
@@ -29,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** One attempt to promote topics of a link (ADR 121). Blocks. */
 final class LinkPromotion {
@@ -115,8 +117,64 @@ final class LinkPromotion {
                         .formatted(group, topic);
             }
         }
+        String waiting = requireMovedGroupsCurrent(linked);
         requireQuiet(selected);
+        return waiting;
+    }
+
+    /**
+     * Refuses if a group that the link leaves alone is further in the source than here, since it
+     * would repeat records. Returns why the local groups cannot be read yet, or null.
+     */
+    private @Nullable String requireMovedGroupsCurrent(Map<String, Topic> linked)
+            throws InterruptedException {
+        Set<String> moved =
+                links.groups(link.name()).stream()
+                        .filter(it -> it.state() == Links.GroupState.MOVED)
+                        .map(Links.GroupStatus::name)
+                        .collect(Collectors.toSet());
+        if (moved.isEmpty()) {
+            return null;
+        }
+        Map<String, List<GroupOffset>> remote = link.ask(it -> it.committedOffsets(moved));
+        Map<String, List<ExportedOffset>> local = new HashMap<>();
+        try {
+            links.localGroups(link.group().definition().tenant(), linked.keySet(), false)
+                    .forEach(it -> local.put(it.name(), it.offsets()));
+        } catch (RefusedException e) {
+            return e.refusal().message();
+        }
+        remote.forEach(
+                (group, there) ->
+                        requireCurrent(group, there, local.getOrDefault(group, List.of()), linked));
         return null;
+    }
+
+    private static void requireCurrent(
+            String group,
+            List<GroupOffset> remote,
+            List<ExportedOffset> local,
+            Map<String, Topic> linked) {
+        Map<String, Long> here = new HashMap<>();
+        local.forEach(it -> here.put(LinkCheckpoint.key(it.topic(), it.partition()), it.offset()));
+        for (GroupOffset there : remote) {
+            Topic topic = linked.get(there.topic());
+            if (topic == null || there.partition() >= topic.partitionCount()) {
+                continue;
+            }
+            String partition = LinkCheckpoint.key(there.topic(), there.partition());
+            long end = LinkTopics.partition(topic, there.partition()).highWatermark();
+            if (here.getOrDefault(partition, -1L) < Math.min(there.offset(), end)) {
+                throw new RefusedException(
+                        Reason.IN_USE,
+                        "group '%s' has moved here, but is further in partition %s in the source, at offset %d. %s"
+                                .formatted(
+                                        group,
+                                        partition,
+                                        there.offset(),
+                                        LinkGroups.CONFLICT_REMEDY));
+            }
+        }
     }
 
     private void requireQuiet(Predicate<String> selected) {
@@ -316,7 +374,18 @@ final class LinkPromotion {
         results.add(
                 new TopicResult(
                         local.name(), state, true, force ? lastKnownLag(local.name(), ends) : 0));
-        return new Promotion(local.name(), state, local.id().uuid(), remoteId);
+        long delayMillis =
+                remote == null
+                        ? SourceDelay.storedMillis(stored, local.name())
+                        : SourceDelay.millis(remote);
+        if (delayMillis > 0) {
+            notes.add(
+                    "topic '%s' has the source's delivery.delay.ms=%d. Messages that still wait in the source are not copied"
+                            .formatted(local.name(), delayMillis));
+        }
+        long nowMillis = link.group().plugin().clock().wallMillis();
+        return new Promotion(
+                local.name(), state, local.id().uuid(), remoteId, nowMillis, delayMillis, false);
     }
 
     private long lastKnownLag(String topic, long[] ends) {

@@ -3,171 +3,242 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.LinkProgress.TopicResult;
+import io.mortise.kernel.connector.Shortfall.Kind;
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.connector.LinkTask.GroupOffset;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
-import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
-import io.mortise.spi.protocol.ConsumerGroupImports.ExportedOffset;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to return promoted topics to the source (ADR 121). It makes them read-only first, so
- * that every record that was acknowledged here is among those that it waits for. Blocks.
+ * One attempt to return promoted topics and moved groups to the source (ADR 121). It makes the
+ * topics read-only first, so that every record that was acknowledged here is among those that it
+ * waits for. Blocks.
  */
 final class LinkReturn {
     private final LinkHandle link;
     private final Links links;
     private final ConnectorStatus status;
-    private final boolean force;
-    private final Set<String> notes = new LinkedHashSet<>();
+    private final Predicate<String> selected;
+    private final Map<String, Topic> linked;
 
-    /** The topics to return, by name. */
+    /** The marks of the selected topics. */
+    private final List<Promotion> marks;
+
+    /** Those of {@link #marks} that have not returned yet. */
+    private final List<Promotion> open;
+
+    private final ReturnNotes notes;
+
+    /** The topics of {@link #open} that still exist, by name. */
     private final Map<String, Topic> topics = new TreeMap<>();
 
-    LinkReturn(LinkHandle link, Links links, ConnectorStatus status, boolean force) {
+    /** Selects the topics with the given names and prefixes, or all if there are none. */
+    LinkReturn(
+            LinkHandle link,
+            Links links,
+            ConnectorStatus status,
+            List<String> wanted,
+            boolean force) {
         this.link = link;
         this.links = links;
         this.status = status;
-        this.force = force;
+        this.linked = link.linkedTopics();
+        Map<String, Promotion> all = Promotion.all(link.stored());
+        linked.keySet().removeAll(all.keySet());
+        Set<String> known = new HashSet<>(linked.keySet());
+        known.addAll(all.keySet());
+        this.selected = link.selection(wanted, known, "linked or promoted");
+        this.marks = all.values().stream().filter(it -> selected.test(it.topic())).toList();
+        this.open = marks.stream().filter(it -> it.state() != PromotionState.REVERTED).toList();
+        this.notes =
+                new ReturnNotes(
+                        force,
+                        open.stream().anyMatch(it -> it.state() == PromotionState.REVERTING));
     }
 
-    /**
-     * Returns the topics with the given names and prefixes, or all promoted ones if there are none.
-     */
-    LinkProgress run(List<String> wanted) throws InterruptedException {
-        Map<String, Promotion> marks = Promotion.all(link.stored());
-        marks.keySet().removeIf(link.selection(wanted, marks.keySet(), "promoted").negate());
-        List<Promotion> open =
-                marks.values().stream()
-                        .filter(it -> it.state() != PromotionState.REVERTED)
-                        .toList();
-        String waiting = open.isEmpty() ? null : advance(open);
-        return waiting != null
-                ? LinkProgress.waitingFor(waiting)
-                : LinkProgress.done(
-                        marks.values().stream()
-                                .map(
-                                        it ->
-                                                new TopicResult(
-                                                        it.topic(),
-                                                        PromotionState.REVERTED,
-                                                        open.contains(it),
-                                                        0))
-                                .toList(),
-                        List.copyOf(notes));
+    LinkProgress run() throws InterruptedException {
+        String waiting =
+                open.isEmpty() && linked.keySet().stream().noneMatch(selected) ? null : advance();
+        if (waiting != null) {
+            return LinkProgress.waitingFor(waiting);
+        }
+        if (marks.isEmpty() && notes.all().isEmpty()) {
+            notes.add("no topic is promoted, and the source has the offsets of all groups");
+        }
+        return LinkProgress.done(
+                marks.stream()
+                        .map(
+                                it ->
+                                        new TopicResult(
+                                                it.topic(),
+                                                PromotionState.REVERTED,
+                                                open.contains(it),
+                                                0))
+                        .toList(),
+                notes.all());
     }
 
-    /**
-     * Takes the next steps, and returns what it must wait for, or null once the topics have
-     * returned.
-     */
-    private @Nullable String advance(List<Promotion> marks) throws InterruptedException {
-        requireSource(marks);
-        requireNoLoss(link.stored());
-        boolean fenced = marks.stream().allMatch(it -> it.state() == PromotionState.REVERTING);
+    /** Takes the next steps, and returns what it must wait for, or null once all has returned. */
+    private @Nullable String advance() throws InterruptedException {
+        requireSource();
+        requireNoLoss();
+        boolean fenced = open.stream().allMatch(it -> it.state() == PromotionState.REVERTING);
         String waiting = fenced ? uncopied() : null;
         if (waiting != null) {
             return waiting;
         }
-        List<ExportedGroup> groups;
-        try {
-            groups =
-                    links.imports() == null && force
-                            ? List.of()
-                            : links.localGroups(
-                                    link.group().definition().tenant(), topics.keySet(), fenced);
-        } catch (RefusedException e) {
-            return e.refusal().message();
+        var groups = new GroupReturn(link, links, notes, topics.keySet(), linked);
+        waiting = groups.load(selected, fenced);
+        if (waiting == null && fenced && groups.readsLinkedTopics()) {
+            waiting = findMovedGroups();
         }
-        for (ExportedGroup group : groups) {
-            if (group.hasMembers() && link.groups().test(group.name())) {
-                return "group '%s' has members here. Stop its consumers; those of Kafka Streams leave only after their session timeout"
-                        .formatted(group.name());
-            }
+        if (waiting != null) {
+            return waiting;
         }
-        Map<String, List<GroupOffset>> offsets = plan(groups);
+        requireProcessed(groups);
+        groups.plan();
         if (!fenced) {
-            mark(marks, PromotionState.REVERTING);
+            link.change(store -> mark(store, this::fence, Map.of()));
             return "the topics are read-only, and their last records are being copied back";
         }
-        offsets.forEach(
-                (group, all) -> {
-                    link.ask(
-                            remote -> {
-                                remote.commitOffsets(group, all);
-                                return true;
-                            });
-                    notes.add("group '%s' has its offsets in the source".formatted(group));
-                });
-        mark(marks, PromotionState.REVERTED);
+        groups.commit();
+        if (!open.isEmpty() || !groups.followAgain(link.stored()).isEmpty()) {
+            link.change(
+                    store ->
+                            mark(
+                                    store,
+                                    it -> it.with(PromotionState.REVERTED),
+                                    groups.followAgain(store.all())));
+        }
         return null;
     }
 
-    private void requireSource(List<Promotion> marks) {
+    /** A read-only topic has no delay, so its mark keeps that in case the return is cancelled. */
+    private Promotion fence(Promotion mark) {
+        Topic local = topics.get(mark.topic());
+        Promotion fenced = mark.with(PromotionState.REVERTING);
+        return local == null || LinkOwner.of(local) != null
+                ? fenced
+                : fenced.withDelay(Long.parseLong(local.config(HeldMessages.DELAY_CONFIG)));
+    }
+
+    private void requireSource() {
         if (status.state() == ConnectorStatus.State.PAUSED
                 || status.state() == ConnectorStatus.State.FAILED) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST,
+            throw notes.refusal(
                     "link '%s' is %s, so it cannot copy back"
                             .formatted(link.name(), status.state()));
         }
-        Set<String> names = marks.stream().map(Promotion::topic).collect(Collectors.toSet());
+        Set<String> names = open.stream().map(Promotion::topic).collect(Collectors.toSet());
+        Map<String, String> stored = link.stored();
         Map<String, RemoteTopic> source = link.describe(names::contains);
-        for (Promotion mark : marks) {
+        for (Promotion mark : open) {
             Topic local = link.local(mark);
-            String obstacle = PromotedTopics.obstacle(mark, local, source.get(mark.topic()));
+            if (local == null) {
+                noteDeleted(mark.topic());
+                continue;
+            }
+            String obstacle =
+                    PromotedTopics.obstacle(mark, local, source.get(mark.topic()), stored);
             if (obstacle != null) {
-                throw new RefusedException(
-                        Reason.INVALID_REQUEST,
+                throw notes.refusal(
                         "topic '%s' cannot return: %s".formatted(mark.topic(), obstacle));
             }
-            topics.put(mark.topic(), Objects.requireNonNull(local));
+            topics.put(mark.topic(), local);
         }
     }
 
-    private void requireNoLoss(Map<String, String> stored) {
+    /** A deleted topic has nothing to return. Once it is marked, the link may copy it again. */
+    private void noteDeleted(String topic) {
+        if (link.group().services().topics().find(link.group().definition().tenant(), topic)
+                == null) {
+            notes.add(
+                    "topic '%s' was deleted here, so the link copies the source's again"
+                            .formatted(topic));
+        } else {
+            notes.unlessForced(
+                    "topic '%s' was deleted here and created again".formatted(topic),
+                    "the new topic stays here as it is, and none of its records return");
+        }
+    }
+
+    private void requireNoLoss() throws InterruptedException {
+        Map<String, String> stored = link.stored();
         for (Topic topic : topics.values()) {
+            long held = links.heldCount(topic);
+            if (held > 0) {
+                notes.unlessForced(
+                        "topic '%s' has delayed or uncommitted messages that are not in its log yet: %d. See 'mortise delayed list'"
+                                .formatted(topic.name(), held),
+                        "the topic returns without them");
+            }
             for (int i = 0; i < topic.partitionCount(); i++) {
                 long stray = PromotedPosition.of(stored, topic.name(), i).stray();
                 if (stray >= 0) {
-                    unlessForced(
+                    notes.unlessForced(
                             "partition %s-%d has records of another producer in the source, from offset %d"
                                     .formatted(topic.name(), i, stray),
                             "groups resume there at the latest, and may repeat records");
                 }
-                String expiry = PromotedLog.expiry(stored, LinkCheckpoint.key(topic.name(), i));
-                if (expiry != null) {
-                    unlessForced(expiry, "the topic returns without them");
-                }
+            }
+        }
+        shortfalls(stored).forEach(this::judge);
+    }
+
+    private List<Shortfall> shortfalls(Map<String, String> stored) {
+        List<Shortfall> all = new ArrayList<>();
+        for (Topic topic : topics.values()) {
+            for (int i = 0; i < topic.partitionCount(); i++) {
+                all.addAll(Shortfall.all(stored, LinkCheckpoint.key(topic.name(), i)));
+            }
+        }
+        return all;
+    }
+
+    private void judge(Shortfall shortfall) {
+        String problem = shortfall.describe();
+        switch (shortfall.kind()) {
+            case EXPIRED, SKIPPED -> notes.unlessForced(problem, "the topic returns without them");
+            case COMPACTED ->
+                    notes.unlessForced(problem, "deleted keys may keep their values in the source");
+            case REFUSED ->
+                    notes.unlessForced(problem, "the records that the source refuses are left out");
+            case BLOCKED, TRUNCATED -> throw notes.refusal(problem);
+            case PURGED -> {} // See requireProcessed.
+        }
+    }
+
+    /** Accepts the deletion of records that all groups have processed, as Kafka Streams does it. */
+    private void requireProcessed(GroupReturn groups) {
+        for (Shortfall it : shortfalls(link.stored())) {
+            if (it.kind() != Kind.PURGED) {
+                continue;
+            }
+            if (groups.haveProcessed(it.partition(), it.offset() + it.count())) {
+                notes.add(it.describe() + "; the link's groups are past them");
+            } else {
+                notes.unlessForced(it.describe(), "the topic returns without them");
             }
         }
     }
 
-    private void unlessForced(String problem, String consequence) {
-        if (!force) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST, problem + ". With --force, " + consequence);
-        }
-        notes.add(problem + ": " + consequence);
-    }
-
     /** Returns what is not copied back yet, or null. An open transaction counts until it ends. */
-    private @Nullable String uncopied() {
+    private @Nullable String uncopied() throws InterruptedException {
         for (Topic topic : topics.values()) {
             for (int i = 0; i < topic.partitionCount(); i++) {
                 if (LinkTopics.partition(topic, i).linkedEnd(link.name()) < 0) {
@@ -176,95 +247,54 @@ final class LinkReturn {
             }
         }
         Map<String, String> stored = link.stored();
+        if (notes.isForced()
+                && !open.stream().allMatch(Promotion::skips)
+                && shortfalls(stored).stream().anyMatch(it -> it.kind() == Kind.REFUSED)) {
+            link.change(store -> mark(store, Promotion::skipping, Map.of()));
+            return "the records that the source refuses are being left out";
+        }
         for (Topic topic : topics.values()) {
             long lag = PromotedPosition.lag(stored, topic);
             if (lag > 0) {
-                return "topic '%s' has %d offsets that are not copied back, or in an open transaction"
-                        .formatted(topic.name(), lag);
+                return "topic '%s' has %d offsets that are not copied back, or in an open transaction%s"
+                        .formatted(
+                                topic.name(),
+                                lag,
+                                status.lastError().isEmpty()
+                                        ? ""
+                                        : ". The link reports: " + status.lastError());
             }
         }
-        requireNoLoss(stored); // The last batch may have found one.
+        requireNoLoss(); // The last batch may have found one, or a message was held before the
+        // fence.
         return null;
     }
 
-    /**
-     * Returns the offsets to commit in the source, by group. An offset that no client has changed
-     * here is left out, because the group may have continued in the source.
-     */
-    private Map<String, List<GroupOffset>> plan(List<ExportedGroup> groups) {
-        Map<String, String> stored = link.stored();
-        Map<String, NavigableMap<Long, OffsetPair>> pairs = OffsetPair.all(stored);
-        Predicate<String> selected = link.groups();
-        Map<String, List<GroupOffset>> planned = new TreeMap<>();
-        int others = 0;
-        for (ExportedGroup group : groups) {
-            if (!selected.test(group.name())) {
-                others++;
-                continue;
-            }
-            for (ExportedOffset local : group.offsets()) {
-                if (!LinkGroups.isCopied(stored, group.name(), local)) {
-                    long offset = translate(group.name(), local, stored, pairs);
-                    planned.computeIfAbsent(group.name(), _ -> new ArrayList<>())
-                            .add(
-                                    new GroupOffset(
-                                            local.topic(),
-                                            local.partition(),
-                                            offset,
-                                            local.metadata()));
-                }
-            }
+    /** Lets the tasks notice the latest local commits. Returns why they cannot, or null. */
+    private @Nullable String findMovedGroups() {
+        try {
+            links.sync(link.name(), Math.max(1, status.tasks().size()));
+            return null;
+        } catch (RefusedException e) {
+            return e.refusal().message();
         }
-        if (others > 0) {
-            notes.add(
-                    "groups that read these topics here, but are not among the link's groups, get"
-                            + " no offsets in the source: "
-                            + others);
-        }
-        return planned;
     }
 
-    private long translate(
-            String group,
-            ExportedOffset local,
-            Map<String, String> stored,
-            Map<String, NavigableMap<Long, OffsetPair>> pairs) {
-        PromotedPosition position = PromotedPosition.of(stored, local.topic(), local.partition());
-        String partition = LinkCheckpoint.key(local.topic(), local.partition());
-        OffsetPair pair = OffsetPair.find(pairs.get(partition), local.offset());
-        long offset;
-        if (local.offset() <= position.promotedAt()) {
-            offset = local.offset();
-        } else if (local.offset() >= position.copied()) {
-            offset = position.remoteCopied();
-        } else if (pair != null) {
-            offset = pair.remoteOffset(local.offset());
-        } else {
-            unlessForced(
-                    "group '%s' is so far behind in partition %s that its offset in the source is no longer known"
-                            .formatted(group, partition),
-                    "it repeats the records since the promotion");
-            offset = position.promotedAt();
+    /** Changes the open marks, atomically with other changes. */
+    private void mark(
+            LinkStore store, UnaryOperator<Promotion> change, Map<String, @Nullable String> others)
+            throws InterruptedException {
+        Map<String, Promotion> present = Promotion.all(store.all());
+        Map<String, @Nullable String> changes = new HashMap<>(others);
+        for (Promotion mark : open) {
+            if (!mark.equals(present.get(mark.topic()))) {
+                throw new RefusedException(
+                        Reason.BUSY,
+                        "another request has changed topic '%s'".formatted(mark.topic()));
+            }
+            changes.put(mark.key(), change.apply(mark).stored());
         }
-        return position.stray() < 0 ? offset : Math.min(offset, position.stray());
-    }
-
-    private void mark(List<Promotion> marks, PromotionState state) {
-        link.change(
-                store -> {
-                    Map<String, Promotion> present = Promotion.all(store.all());
-                    Map<String, String> changes = new HashMap<>();
-                    for (Promotion mark : marks) {
-                        if (!mark.equals(present.get(mark.topic()))) {
-                            throw new RefusedException(
-                                    Reason.BUSY,
-                                    "another request has changed topic '%s'"
-                                            .formatted(mark.topic()));
-                        }
-                        changes.put(mark.key(), mark.with(state).stored());
-                    }
-                    store.write(changes);
-                    link.settle(marks.stream().map(it -> it.with(state)).toList());
-                });
+        store.write(changes);
+        link.settle(open.stream().map(change).toList());
     }
 }

@@ -16,6 +16,7 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -97,7 +98,8 @@ final class LinkTopics {
                 || remote.name().equals(TopicNames.CLIENT_EVENTS)) {
             throw refused("the link may not write to it");
         }
-        Map<String, String> configs = BrokerTopics.normalized(remote.configs());
+        Map<String, String> configs = new HashMap<>(BrokerTopics.normalized(remote.configs()));
+        configs.remove(HeldMessages.DELAY_CONFIG); // See SourceDelay.
         int partitions = remote.partitions().size();
         Topic local = topics.find(link.tenant(), remote.name());
         if (local == null) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,14 +27,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Compares the topics of a link with their source, on a thread of its own. It ends at the first
- * difference. Only {@link #report} and {@link #cancel} may be called by other threads.
+ * Compares the topics of a link with their source, on a thread of its own. It finds the first
+ * difference of each topic. Only {@link #report} and {@link #cancel} may be called by other
+ * threads.
  */
 public final class LinkVerification {
     private static final Logger LOG = LoggerFactory.getLogger(LinkVerification.class);
 
     /** A verification ends if nobody has asked for its report for this long. */
     private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final int MAX_NAMED_DIFFERENCES = 20;
 
     private final String id;
     private final LinkHandle link;
@@ -56,7 +60,7 @@ public final class LinkVerification {
     /**
      * The progress or the result.
      *
-     * @param message the difference or the failure, or empty
+     * @param message the differences or the failure, or empty
      * @param read the number of records that have been read from the source
      * @param topics the topics that were found equal
      */
@@ -125,7 +129,7 @@ public final class LinkVerification {
         }
     }
 
-    /** Returns the first difference, or null. */
+    /** Describes the first difference of each topic, or returns null if there is none. */
     private @Nullable String compareAll(List<String> wanted) throws Exception {
         Map<String, Topic> locals = link.linkedTopics();
         Map<String, Promotion> marks = Promotion.all(link.stored());
@@ -135,18 +139,27 @@ public final class LinkVerification {
                 .topics(it -> SourceTopics.isAllowed(wanted, it))
                 .forEach(it -> names.add(it.name()));
         names.removeIf(link.selection(wanted, names, "linked").negate());
+        List<String> differences = new ArrayList<>();
         for (String name : names) {
             Promotion mark = marks.get(name);
             Topic local = mark == null ? locals.get(name) : link.local(mark);
+            if (mark != null && local == null && !wanted.contains(name)) {
+                continue; // It was deleted after its promotion, and is no longer a copy.
+            }
             String difference =
                     local == null
                             ? "topic '%s' has no copy here".formatted(name)
                             : compare(local, mark != null);
             if (difference != null) {
-                return difference;
+                differences.add(difference);
             }
         }
-        return null;
+        int unnamed = differences.size() - MAX_NAMED_DIFFERENCES;
+        if (unnamed > 0) {
+            differences.subList(MAX_NAMED_DIFFERENCES, differences.size()).clear();
+            differences.add("further topics that differ: " + unnamed);
+        }
+        return differences.isEmpty() ? null : String.join("; ", differences);
     }
 
     private @Nullable RemoteTopic describe(String topic) throws Exception {

@@ -137,8 +137,7 @@ final class LinkWork implements TaskThread.Work {
         List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
         List<String> warnings = new ArrayList<>();
         Map<String, LinkedLog> resumed = new HashMap<>();
-        for (LinkTopics.Pair pair :
-                thread.call(() -> topics.follow(remotes, store().all(), warnings))) {
+        for (LinkTopics.Pair pair : thread.call(() -> follow(remotes, warnings))) {
             for (int i = 0; i < pair.remote().partitions().size(); i++) {
                 LinkedLog log = resume(pair, i, warnings);
                 if (log != null) {
@@ -154,6 +153,13 @@ final class LinkWork implements TaskThread.Work {
                     return true;
                 });
         thread.call(() -> promoted().refresh(remotes));
+    }
+
+    private List<LinkTopics.Pair> follow(List<RemoteTopic> remotes, List<String> warnings)
+            throws InterruptedException {
+        List<LinkTopics.Pair> pairs = topics.follow(remotes, store().all(), warnings);
+        store().write(SourceDelay.changes(store().all(), pairs));
+        return pairs;
     }
 
     private @Nullable LinkedLog resume(LinkTopics.Pair pair, int index, List<String> warnings)

@@ -6,6 +6,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ConsumerGroupImports;
 import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
 
@@ -17,19 +18,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Connects the running tasks of links with the local groups and the admin API. Thread-safe. */
+/**
+ * Connects the running tasks of links with the local groups, the held messages and the admin API.
+ * Thread-safe.
+ */
 public final class Links {
     private static final long SYNC_SECONDS = 30;
 
     private final Supplier<@Nullable ConsumerGroupImports> imports;
+    private final Function<Topic, CompletionStage<Long>> heldCounts;
     private final Map<LinkGroups, String> running = new ConcurrentHashMap<>();
 
     /** The state of a group. If its partitions differ, the last of these applies. */
@@ -49,9 +56,18 @@ public final class Links {
      * Creates the registry.
      *
      * @param imports supplies the protocol that has the groups, or null while it is not running
+     * @param heldCounts counts the delayed and uncommitted messages that are held for a topic
      */
-    public Links(Supplier<@Nullable ConsumerGroupImports> imports) {
+    public Links(
+            Supplier<@Nullable ConsumerGroupImports> imports,
+            Function<Topic, CompletionStage<Long>> heldCounts) {
         this.imports = imports;
+        this.heldCounts = heldCounts;
+    }
+
+    /** Returns the number of messages that are held for a topic, outside its log. Blocks. */
+    long heldCount(Topic topic) throws InterruptedException {
+        return TaskGroup.await(heldCounts.apply(topic));
     }
 
     @Nullable ConsumerGroupImports imports() {

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.Shortfall.Kind;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkRemote;
+import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,18 +19,23 @@ import java.util.Map;
  * the task's thread.
  */
 final class PromotedLog {
-    private static final String EXPIRY_PREFIX = "expired:";
-
     private final TaskGroup group;
     private final LinkStore store;
+    private final Promotion mark;
     private final String topic;
     private final int index;
 
-    PromotedLog(TaskGroup group, LinkStore store, String topic, int index) {
+    PromotedLog(TaskGroup group, LinkStore store, Promotion mark, int index) {
         this.group = group;
         this.store = store;
-        this.topic = topic;
+        this.mark = mark;
+        this.topic = mark.topic();
         this.index = index;
+    }
+
+    /** Returns the topic's mark, which changes only while no task runs. */
+    Promotion mark() {
+        return mark;
     }
 
     /** Returns the partition's name, as in {@link LinkCheckpoint#key}. */
@@ -64,10 +72,16 @@ final class PromotedLog {
     /**
      * Returns the position after a search for other producers' records before and among those of
      * the link's open transaction. A single offset after its previous one is that one's marker.
+     *
+     * @throws IllegalStateException if the source has reused offsets, so that the transaction must
+     *     not commit
      */
     PromotedPosition checkAround(LinkRemote remote, List<OffsetPair> written) throws Exception {
         PromotedPosition position = position();
         long first = written.getFirst().remoteStart();
+        if (first < position.checked()) {
+            throw new IllegalStateException(noteTruncation(first).describe());
+        }
         if (position.stray() < 0
                 && first > position.checked() + (position.expectsMarker() ? 1 : 0)) {
             position = check(remote, first);
@@ -89,33 +103,91 @@ final class PromotedLog {
         return read(remote, last.remoteEnd() - 1, last.remoteEnd()).next() != null;
     }
 
-    /**
-     * Stores that retention has deleted offsets here before they were copied back. A topic without
-     * limits loses only what a client deletes on purpose, as Kafka Streams does after processing.
-     *
-     * @param from the first such offset, or -1 if there is none
-     */
-    void noteExpiry(Topic local, long from) throws InterruptedException {
-        if (from >= 0
-                && expiry() == null
-                && local.config("cleanup.policy").contains("delete")
+    /** Stores that records in a range of offsets were deleted here before they were copied back. */
+    void noteDeletion(Topic local, long from, long to) throws InterruptedException {
+        if (local.config("cleanup.policy").contains("delete")
                 && LinkConfigs.LIMITS_OF_RETENTION.stream()
                         .anyMatch(it -> !local.config(it).equals("-1"))) {
-            store.write(Map.of(EXPIRY_PREFIX + name(), Long.toString(from)));
+            noteFirst(Kind.EXPIRED, from);
+        } else {
+            Shortfall earlier = find(Kind.PURGED);
+            long first = earlier == null ? from : earlier.offset();
+            note(new Shortfall(Kind.PURGED, name(), first, to - first, ""));
         }
     }
 
-    /** Describes what {@link #noteExpiry} has stored, or returns null. */
-    @Nullable String expiry() {
-        return expiry(store.all(), name());
+    /** Stores a shortfall, unless the partition has an earlier one of that kind. */
+    void noteFirst(Kind kind, long offset) throws InterruptedException {
+        if (find(kind) == null) {
+            note(new Shortfall(kind, name(), offset, 0, ""));
+        }
     }
 
-    static @Nullable String expiry(Map<String, String> stored, String partition) {
-        String from = stored.get(EXPIRY_PREFIX + partition);
-        return from == null
-                ? null
-                : "records of partition %s from offset %s were deleted here before they were copied back"
-                        .formatted(partition, from);
+    private void note(Shortfall shortfall) throws InterruptedException {
+        store.write(Map.of(shortfall.key(), shortfall.stored()));
+    }
+
+    /**
+     * Stores that the source has lost the records from an offset, and searches for other producers
+     * from there.
+     */
+    Shortfall noteTruncation(long offset) throws InterruptedException {
+        var lost = new Shortfall(Kind.TRUNCATED, name(), offset, 0, "");
+        Map<String, @Nullable String> changes = new HashMap<>();
+        changes.put(lost.key(), lost.stored());
+        move(position().checkedTo(offset), changes);
+        store.write(changes);
+        return lost;
+    }
+
+    /** Stores that the source refuses the record at a local offset. */
+    void noteRefusal(long offset, RefusedWriteException why) throws InterruptedException {
+        Kind kind = why.isForWholeTopic() ? Kind.BLOCKED : Kind.REFUSED;
+        var refusal = new Shortfall(kind, name(), offset, 0, String.valueOf(why.getMessage()));
+        if (!refusal.equals(find(kind))) {
+            Map<String, @Nullable String> changes = new HashMap<>();
+            clearRefusal(changes);
+            changes.put(refusal.key(), refusal.stored());
+            store.write(changes);
+        }
+    }
+
+    /** Moves the position past a record that the source refuses, and counts the record. */
+    void skip(long offset, RefusedWriteException why) throws InterruptedException {
+        Shortfall first = find(Kind.SKIPPED);
+        var skipped =
+                first == null
+                        ? new Shortfall(
+                                Kind.SKIPPED, name(), offset, 1, String.valueOf(why.getMessage()))
+                        : new Shortfall(
+                                Kind.SKIPPED,
+                                name(),
+                                first.offset(),
+                                first.count() + 1,
+                                first.reason());
+        Map<String, @Nullable String> changes = new HashMap<>();
+        clearRefusal(changes);
+        changes.put(skipped.key(), skipped.stored());
+        move(position().scannedTo(offset + 1), changes);
+        store.write(changes);
+    }
+
+    /** Returns what {@link #noteRefusal} has stored, or null. */
+    @Nullable Shortfall refusal() {
+        Shortfall refused = find(Kind.REFUSED);
+        return refused != null ? refused : find(Kind.BLOCKED);
+    }
+
+    /** Adds the removal of a stored refusal to {@code changes}. */
+    void clearRefusal(Map<String, @Nullable String> changes) {
+        Shortfall refusal = refusal();
+        if (refusal != null) {
+            changes.put(refusal.key(), null);
+        }
+    }
+
+    @Nullable Shortfall find(Kind kind) {
+        return Shortfall.find(store.all(), kind, name());
     }
 
     private RemoteRecords read(LinkRemote remote, long from, long end) {
@@ -126,7 +198,7 @@ final class PromotedLog {
     static String describeStray(String topic, int partition, long offset) {
         return ("topic '%s' is promoted, but the source has records in partition %d from offset %d"
                     + " that are not here. Stop its producers there, read the records with 'kcat -C"
-                    + " -b SOURCE -t %1$s -p %2$d -o %3$d -e', and write them here")
+                    + " -b SOURCE -t %1$s -p %2$d -o %3$d -e -J', and write them here")
                 .formatted(topic, partition, offset);
     }
 }

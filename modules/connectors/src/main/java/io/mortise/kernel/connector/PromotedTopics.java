@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.Shortfall.Kind;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
-import io.mortise.spi.connector.LinkTask.Range;
+import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.connector.TaskContext;
 
@@ -108,6 +109,7 @@ final class PromotedTopics implements AutoCloseable {
         }
         Map<PromotedLog, Partition> copiedBack = new LinkedHashMap<>();
         for (Promotion mark : marks) {
+            noteTruncations(mark, remotes.get(mark.topic()));
             if (mark.state().copiesBack()) {
                 select(mark, remotes.get(mark.topic()), copiedBack);
             }
@@ -126,33 +128,79 @@ final class PromotedTopics implements AutoCloseable {
         return marks.size();
     }
 
+    /** Stores a loss at once, because the source may grow again. */
+    private void noteTruncations(Promotion mark, @Nullable RemoteTopic source)
+            throws InterruptedException {
+        Topic local = mark.local(group.services().topics(), group.definition());
+        if (local == null || source == null || !mark.isOf(source)) {
+            return;
+        }
+        for (int i = 0; i < source.partitions().size(); i++) {
+            var log = new PromotedLog(group, store, mark, i);
+            Shortfall lost = truncation(store.all(), local, source, i);
+            if (lost != null && !lost.equals(log.find(Kind.TRUNCATED))) {
+                log.noteTruncation(lost.offset());
+            }
+        }
+    }
+
+    /**
+     * Returns the loss if a partition of the source is, or was, shorter than the link has seen it.
+     *
+     * @param stored positions that are not newer than the description of the source
+     */
+    private static @Nullable Shortfall truncation(
+            Map<String, String> stored, Topic local, RemoteTopic source, int index) {
+        String partition = LinkCheckpoint.key(local.name(), index);
+        Shortfall known = Shortfall.find(stored, Kind.TRUNCATED, partition);
+        if (known != null) {
+            return known;
+        }
+        long end = source.partitions().get(index).highWatermark();
+        long checked = PromotedPosition.of(stored, local.name(), index).checked();
+        LinkCheckpoint checkpoint = LinkCheckpoint.find(stored, local, index);
+        return end < checked || (checkpoint != null && checkpoint.text().equals(LinkTask.DIVERGED))
+                ? new Shortfall(Kind.TRUNCATED, partition, Math.min(end, checked), 0, "")
+                : null;
+    }
+
     private void select(
             Promotion mark, @Nullable RemoteTopic source, Map<PromotedLog, Partition> into) {
         Topic local = mark.local(group.services().topics(), group.definition());
-        String obstacle = obstacle(mark, local, source);
+        String obstacle = obstacle(mark, local, source, store.all());
         if (obstacle != null) {
             warnings.add("topic '%s' is not copied back: %s".formatted(mark.topic(), obstacle));
         } else if (local != null) {
             for (int i = 0; i < local.partitionCount(); i++) {
-                into.put(
-                        new PromotedLog(group, store, mark.topic(), i),
-                        LinkTopics.partition(local, i));
+                into.put(new PromotedLog(group, store, mark, i), LinkTopics.partition(local, i));
             }
         }
     }
 
     /** Returns why a topic cannot be copied back, or null if it can. */
     static @Nullable String obstacle(
-            Promotion mark, @Nullable Topic local, @Nullable RemoteTopic source) {
+            Promotion mark,
+            @Nullable Topic local,
+            @Nullable RemoteTopic source,
+            Map<String, String> stored) {
         if (local == null) {
-            return "it has been deleted here";
+            return "it has been deleted here. Revert it to link it again";
         } else if (source == null) {
             return "the link does not select or find it in the source";
         } else if (!mark.isOf(source)) {
             return "the source has another topic of this name than the one that was copied";
+        } else if (SourceDelay.millis(source) > 0) {
+            return "the source would delay its records again. Set delivery.delay.ms=0 there until"
+                    + " the topic has returned";
         } else if (source.partitions().size() < local.partitionCount()) {
             return "it has %d partitions here. Add the missing ones in the source"
                     .formatted(local.partitionCount());
+        }
+        for (int i = 0; i < local.partitionCount(); i++) {
+            if (truncation(stored, local, source, i) != null) {
+                return "the source has lost records of partition %d. To replace its topic, link it to this cluster"
+                        .formatted(i);
+            }
         }
         return null;
     }
@@ -160,25 +208,33 @@ final class PromotedTopics implements AutoCloseable {
     private void watch(
             LinkRemote connection, Promotion mark, RemoteTopic source, Set<String> resolved)
             throws Exception {
+        if (!mark.isOf(source)) {
+            if (source.partitions().stream().anyMatch(it -> it.end() > it.start())) {
+                warnings.add(
+                        ("topic '%s' is promoted, but the source has a new topic of this name, with"
+                             + " records. If that is a copy of this one, delete this link."
+                             + " Otherwise, stop its producers there")
+                                .formatted(mark.topic()));
+            }
+            return;
+        }
         Map<String, @Nullable String> changes = new HashMap<>();
         for (int i = 0; i < source.partitions().size(); i++) {
-            Range range = source.partitions().get(i);
-            var log = new PromotedLog(group, store, mark.topic(), i);
-            long stray = log.position().stray();
-            if (!mark.isOf(source)) {
-                stray = range.end() > range.start() ? range.start() : -1;
-            } else if (!mark.state().copiesBack()
+            var log = new PromotedLog(group, store, mark, i);
+            PromotedPosition position = log.position();
+            if (!mark.state().copiesBack()
                     || resolved.contains(log.name())
+                    || log.find(Kind.TRUNCATED) != null
                     || !store.all().containsKey(PromotedPosition.key(mark.topic(), i))) {
-                PromotedPosition position = log.check(connection, range.end());
+                position = log.check(connection, source.partitions().get(i).end());
                 log.move(position, changes);
-                stray = position.stray();
             }
-            if (log.expiry() != null) {
-                warnings.add(log.expiry());
-            }
-            if (stray >= 0) {
-                warnings.add(PromotedLog.describeStray(mark.topic(), i, stray));
+            // Kafka Streams purges records all the time. A return checks that they were processed.
+            Shortfall.all(store.all(), log.name()).stream()
+                    .filter(it -> it.kind() != Kind.PURGED)
+                    .forEach(it -> warnings.add(it.describe()));
+            if (position.stray() >= 0) {
+                warnings.add(PromotedLog.describeStray(mark.topic(), i, position.stray()));
             }
         }
         store.write(changes);

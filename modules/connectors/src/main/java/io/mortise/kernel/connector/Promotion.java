@@ -12,26 +12,37 @@ import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
  * The stored mark of a topic that a link no longer copies. The stored form is "STATE LOCAL-ID
- * REMOTE-ID". A mark is stored before the topic's owner changes, and {@link #settle} completes that
- * change, also after a crash.
+ * REMOTE-ID MILLIS DELAY SKIPS". A mark is stored before the topic's owner changes, and {@link
+ * #settle} completes that change, also after a crash.
+ *
+ * @param promotedMillis the time before the topic became writable, since the Unix epoch
+ * @param delayMillis the {@code delivery.delay.ms} that the topic gets when it becomes writable
+ * @param skips true if a forced return leaves out the records that the source refuses
  */
-record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId) {
+record Promotion(
+        String topic,
+        PromotionState state,
+        UUID localId,
+        UUID remoteId,
+        long promotedMillis,
+        long delayMillis,
+        boolean skips) {
     static final String KEY_PREFIX = "promoted:";
 
     /** Tells a mark from a position of another connector that happens to have such a key. */
     private static final Pattern STORED =
             Pattern.compile(
                     "(PROMOTED|REVERSED|REVERTING|REVERTED)("
-                            + " \\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}){2}");
+                            + " \\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}){2}"
+                            + "( [0-9]{1,18}){2} (true|false)");
 
     /** Returns the marks among a link's positions, by topic. */
     static Map<String, Promotion> all(Map<String, String> stored) {
@@ -40,14 +51,17 @@ record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId
                 (key, value) -> {
                     if (key.startsWith(KEY_PREFIX) && STORED.matcher(value).matches()) {
                         String topic = key.substring(KEY_PREFIX.length());
-                        String[] parts = value.split(" ", 3);
+                        String[] parts = value.split(" ", 6);
                         all.put(
                                 topic,
                                 new Promotion(
                                         topic,
                                         PromotionState.valueOf(parts[0]),
                                         UUID.fromString(parts[1]),
-                                        UUID.fromString(parts[2])));
+                                        UUID.fromString(parts[2]),
+                                        Long.parseLong(parts[3]),
+                                        Long.parseLong(parts[4]),
+                                        Boolean.parseBoolean(parts[5])));
                     }
                 });
         return all;
@@ -56,14 +70,14 @@ record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId
     /** Gives the topics of some marks the owner that their states require. */
     static void settle(Collection<Promotion> marks, BrokerTopics topics, ConnectorDefinition link)
             throws InterruptedException {
-        Set<TopicId> released = new HashSet<>();
+        Map<TopicId, Long> released = new HashMap<>();
         for (Promotion mark : marks) {
             Topic local = mark.local(topics, link);
             if (local == null) {
                 continue;
             }
             if (mark.state.isWritable() && link.name().equals(LinkOwner.of(local))) {
-                released.add(local.id());
+                released.put(local.id(), mark.delayMillis);
             } else if (!mark.state.isWritable() && LinkOwner.of(local) == null) {
                 TaskGroup.await(topics.configureLinked(local.id(), Map.of(), link.name()));
             }
@@ -85,7 +99,15 @@ record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId
     }
 
     Promotion with(PromotionState changed) {
-        return new Promotion(topic, changed, localId, remoteId);
+        return new Promotion(topic, changed, localId, remoteId, promotedMillis, delayMillis, false);
+    }
+
+    Promotion withDelay(long millis) {
+        return new Promotion(topic, state, localId, remoteId, promotedMillis, millis, skips);
+    }
+
+    Promotion skipping() {
+        return new Promotion(topic, state, localId, remoteId, promotedMillis, delayMillis, true);
     }
 
     String key() {
@@ -93,6 +115,16 @@ record Promotion(String topic, PromotionState state, UUID localId, UUID remoteId
     }
 
     String stored() {
-        return state + " " + localId + " " + remoteId;
+        return state
+                + " "
+                + localId
+                + " "
+                + remoteId
+                + " "
+                + promotedMillis
+                + " "
+                + delayMillis
+                + " "
+                + skips;
     }
 }

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.Shortfall.Kind;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.LinkRemote;
+import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +35,10 @@ import java.util.stream.Collectors;
  * stores them as {@link OffsetPair}s, commits, and then advances the positions. Pairs beyond a
  * position therefore belong to a transaction whose outcome is unknown. The next instance ends that
  * transaction, and reads its last record in each partition to learn whether it was committed.
+ *
+ * <p>A refusal does not reliably name its record. The partitions of a refused batch are therefore
+ * isolated: each gets batches of its own, which are halved until they pass or have one record. That
+ * record is retried at intervals, while the other partitions continue.
  */
 final class WriteBack {
     /** The number of pairs above which a task drops the older half. */
@@ -39,6 +46,10 @@ final class WriteBack {
 
     private static final int BATCH_RECORDS = 5_000;
     private static final long BATCH_BYTES = 4 << 20;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The time after which one call of {@link #copy} begins no further isolated batch. */
+    private static final long ISOLATION_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final TaskGroup group;
     private final LinkStore store;
@@ -51,8 +62,34 @@ final class WriteBack {
     private boolean fenced;
 
     /** A local partition that is copied back. */
-    private record Source(
-            PromotedLog log, Partition partition, NavigableMap<Long, OffsetPair> pairs) {}
+    private static final class Source {
+        private final PromotedLog log;
+        private final Partition partition;
+        private final NavigableMap<Long, OffsetPair> pairs;
+        private final TombstoneWatch tombstones;
+
+        /** The maximum number of records in a batch of its own, or 0 unless it is isolated. */
+        private int isolatedRecords;
+
+        /** The time of the next isolated batch. */
+        private long dueNanos;
+
+        Source(
+                PromotedLog log,
+                Partition partition,
+                NavigableMap<Long, OffsetPair> pairs,
+                TombstoneWatch tombstones) {
+            this.log = log;
+            this.partition = partition;
+            this.pairs = pairs;
+            this.tombstones = tombstones;
+        }
+
+        void isolate(int records, long nextNanos) {
+            isolatedRecords = records;
+            dueNanos = nextNanos;
+        }
+    }
 
     /** The part of a batch from one partition, which ends before the local offset {@code next}. */
     private record Part(Source source, List<SinkRecord> records, long next) {}
@@ -82,7 +119,13 @@ final class WriteBack {
                 NavigableMap<Long, OffsetPair> pairs =
                         stored.getOrDefault(log.name(), new TreeMap<>());
                 resolve(log, pairs.tailMap(log.position().copied(), true));
-                sources.put(log.name(), new Source(log, each.getValue(), pairs));
+                var tombstones =
+                        new TombstoneWatch(group, each.getValue(), log.mark(), store.all());
+                var source = new Source(log, each.getValue(), pairs, tombstones);
+                if (log.refusal() != null) {
+                    source.isolate(1, nanoTime());
+                }
+                sources.put(log.name(), source);
             }
         }
     }
@@ -102,12 +145,57 @@ final class WriteBack {
         store.write(changes);
     }
 
-    /** Copies one batch, and returns its number of records. */
+    private long nanoTime() {
+        return group.plugin().clock().nanoTime();
+    }
+
+    /**
+     * Copies one shared batch and the isolated ones that are due, and returns the number of
+     * records.
+     */
     int copy() throws Exception {
-        List<Part> parts = read();
+        Map<String, @Nullable String> times = new HashMap<>();
+        sources.values().forEach(it -> it.tombstones.advance(it.log.position().scanned(), times));
+        store.write(times);
+        int count =
+                copy(
+                        read(
+                                sources.values().stream()
+                                        .filter(it -> it.isolatedRecords == 0)
+                                        .toList(),
+                                BATCH_RECORDS));
+        long startNanos = nanoTime();
+        Source next;
+        while (nanoTime() - startNanos < ISOLATION_NANOS && (next = nextIsolated()) != null) {
+            count += copyIsolated(next);
+        }
+        return count;
+    }
+
+    private @Nullable Source nextIsolated() {
+        long nowNanos = nanoTime();
+        return sources.values().stream()
+                .filter(it -> it.isolatedRecords > 0 && nowNanos - it.dueNanos >= 0)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private int copyIsolated(Source source) throws Exception {
+        int limit = source.isolatedRecords;
+        // A refusal overrides this. Without one, the batches grow until they are shared again.
+        source.isolate(2 * limit < BATCH_RECORDS ? 2 * limit : 0, nanoTime());
+        return copy(read(List.of(source), limit));
+    }
+
+    private int copy(List<Part> parts) throws Exception {
         List<SinkRecord> records = parts.stream().flatMap(it -> it.records.stream()).toList();
         if (!records.isEmpty()) {
-            storePairs(parts, remote.write(records));
+            try {
+                storePairs(parts, remote.write(records));
+            } catch (RefusedWriteException e) {
+                isolate(parts.stream().filter(it -> !it.records.isEmpty()).toList(), e);
+                return 0;
+            }
             remote.commit();
         }
         Map<String, @Nullable String> changes = new HashMap<>();
@@ -117,6 +205,7 @@ final class WriteBack {
                 position = position.after(part.source.pairs.lastEntry().getValue());
             }
             part.source.log.move(position.scannedTo(part.next), changes);
+            part.source.log.clearRefusal(changes);
         }
         store.write(changes);
         if (!records.isEmpty()) {
@@ -125,34 +214,66 @@ final class WriteBack {
         return records.size();
     }
 
-    private List<Part> read() throws RetriableException, IOException, InterruptedException {
+    private void isolate(List<Part> refused, RefusedWriteException why)
+            throws InterruptedException {
+        Source source = refused.getFirst().source;
+        List<SinkRecord> records = refused.getFirst().records;
+        if (refused.size() > 1) {
+            refused.forEach(it -> it.source.isolate(it.records.size(), nanoTime()));
+        } else if (records.size() > 1) {
+            source.isolate(why.isForWholeTopic() ? 1 : records.size() / 2, nanoTime());
+        } else if (source.log.mark().skips() && !why.isForWholeTopic()) {
+            source.log.skip(records.getFirst().offset(), why);
+            source.isolate(1, nanoTime());
+        } else {
+            source.log.noteRefusal(records.getFirst().offset(), why);
+            source.isolate(1, nanoTime() + RETRY_NANOS);
+        }
+    }
+
+    private List<Part> read(List<Source> from, int maxRecords)
+            throws RetriableException, IOException, InterruptedException {
         List<Part> parts = new ArrayList<>();
         int count = 0;
         long bytes = 0;
-        for (Source source : List.copyOf(sources.values())) {
+        for (Source source : from) {
             long end = source.partition.lastStableOffset();
-            long from = source.log.position().scanned();
-            if (from >= end) {
+            long first = source.log.position().scanned();
+            if (first >= end) {
                 continue;
             }
-            var reader = new LocalRecords(source.partition, group.services().scheduler(), from);
+            var reader = new LocalRecords(source.partition, group.services().scheduler(), first);
             List<SinkRecord> records = new ArrayList<>();
             SinkRecord record;
-            while (count < BATCH_RECORDS
+            while (count < maxRecords
                     && bytes < BATCH_BYTES
                     && (record = reader.next(end)) != null) {
                 records.add(record);
                 count++;
                 bytes += SinkBatch.sizeOf(record);
             }
-            source.log.noteExpiry(source.partition.topic(), reader.lostFrom());
-            parts.add(new Part(source, records, reader.position()));
+            var part = new Part(source, records, reader.position());
+            noteLosses(part, first, reader.lostFrom());
+            parts.add(part);
             sources.putLast(source.log.name(), source);
-            if (count >= BATCH_RECORDS || bytes >= BATCH_BYTES) {
+            if (count >= maxRecords || bytes >= BATCH_BYTES) {
                 break;
             }
         }
         return parts;
+    }
+
+    private static void noteLosses(Part part, long first, long lostFrom)
+            throws InterruptedException {
+        Source source = part.source;
+        if (lostFrom >= 0) {
+            long start = Math.min(source.partition.logStartOffset(), part.next);
+            source.log.noteDeletion(source.partition.topic(), lostFrom, start);
+        }
+        if (source.log.find(Kind.COMPACTED) == null
+                && source.tombstones.mayHaveLost(first, part.next, part.records.size())) {
+            source.log.noteFirst(Kind.COMPACTED, first);
+        }
     }
 
     private void storePairs(List<Part> parts, long[] remoteOffsets) throws Exception {

@@ -204,7 +204,7 @@ final class ConnectorNode implements AutoCloseable {
                         transactions,
                         new RetainedRecords(() -> null, scheduler, clock),
                         (_, _, _) -> {},
-                        new Links(() -> null));
+                        new Links(() -> null, _ -> CompletableFuture.completedFuture(0L)));
         runtime =
                 new ConnectorRuntime(
                         metadata, connectorServices, stores, null, secrets, id -> null);

@@ -13,6 +13,7 @@ import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
@@ -32,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
@@ -49,6 +51,7 @@ class LinkCrashTest {
         private volatile long end;
         private volatile int step = 1;
         private volatile boolean away;
+        private volatile boolean forbidden;
 
         /** Whether the next commit takes effect before it fails, or null if it does not fail. */
         private volatile @Nullable Boolean failingCommit;
@@ -152,7 +155,10 @@ class LinkCrashTest {
         }
 
         @Override
-        public long[] write(List<SinkRecord> records) {
+        public long[] write(List<SinkRecord> records) throws RefusedWriteException {
+            if (forbidden) {
+                throw new RefusedWriteException("not authorized", true, null);
+            }
             long offset = end;
             for (SinkRecord record : records) {
                 open.add(new SinkRecord("t", "t", 0, offset, 1, null, record.value(), List.of()));
@@ -173,6 +179,11 @@ class LinkCrashTest {
             if (takesEffect != null) {
                 throw new RetriableException("no answer to the commit", null);
             }
+        }
+
+        @Override
+        public Map<String, List<GroupOffset>> committedOffsets(Set<String> groups) {
+            return Map.of();
         }
 
         @Override
@@ -255,6 +266,63 @@ class LinkCrashTest {
 
             assertThatThrownBy(() -> node.runtime.linkControl().requireDispensable(link))
                     .hasMessageContaining("has not copied all of topic 't' back");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSourceThatHasLostRecordsIsNeitherWrittenNorReturnedTo(boolean duringWrite)
+            throws Exception {
+        try (var node = new ConnectorNode()) {
+            start(node);
+            LinkControl control = node.runtime.linkControl();
+            control.promote(link, List.of(), true, true);
+            node.append("t", 0, "a", "b", "c");
+            awaitCopiedBack(node);
+            source.committed.tailMap(1L).clear();
+            source.end = 1;
+            if (!duringWrite) {
+                assertThatThrownBy(() -> control.revert(link, List.of(), true))
+                        .hasMessageContaining("the source has lost records of partition 0");
+                node.runtime.restart("l");
+            }
+            node.append("t", 0, "d");
+
+            Await.until(
+                    "the warning",
+                    () ->
+                            node.runtime
+                                    .status("l")
+                                    .lastError()
+                                    .contains("the source has lost records"));
+            source.end = 10;
+            assertThatThrownBy(() -> control.revert(link, List.of(), true))
+                    .hasMessageContaining("the source has lost records of partition 0");
+            assertThat(source.committed).containsOnlyKeys(0L);
+        }
+    }
+
+    @Test
+    void aForcedReturnSkipsNothingIfTheSourceRefusesTheTopic() throws Exception {
+        try (var node = new ConnectorNode()) {
+            start(node);
+            source.forbidden = true;
+            node.runtime.linkControl().promote(link, List.of(), true, true);
+            node.append("t", 0, "a", "b");
+
+            Await.until(
+                    "the refusal",
+                    () ->
+                            Shortfall.all(node.positions.read(link.tenant(), "l"), "t-0").size()
+                                    == 1);
+            assertThatThrownBy(() -> node.runtime.linkControl().revert(link, List.of(), true))
+                    .hasMessageContaining("the source refuses the topic (not authorized)");
+
+            source.forbidden = false;
+            node.pass(10);
+            awaitCopiedBack(node);
+            assertThat(source.committed).hasSize(2);
+            assertThat(Shortfall.all(node.positions.read(link.tenant(), "l"), "t-0")).isEmpty();
         }
     }
 

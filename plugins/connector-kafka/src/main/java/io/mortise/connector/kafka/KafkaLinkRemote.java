@@ -7,6 +7,7 @@ import io.mortise.spi.connector.LinkRemote.Slice;
 import io.mortise.spi.connector.LinkTask.GroupOffset;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.TaskContext;
@@ -20,8 +21,12 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -33,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -142,7 +148,29 @@ final class KafkaLinkRemote implements LinkRemote {
 
     @Override
     public long[] write(List<SinkRecord> records) throws Exception {
-        return explained(() -> send(Objects.requireNonNull(producer), records));
+        KafkaProducer<byte[], byte[]> writer = Objects.requireNonNull(producer);
+        try {
+            return send(writer, records);
+        } catch (KafkaException | ExecutionException e) {
+            Exception failure = Cluster.explain(e);
+            if (!(failure instanceof IllegalStateException)) {
+                throw failure;
+            }
+            try {
+                writer.abortTransaction();
+            } catch (KafkaException unusable) {
+                throw Cluster.explain(unusable);
+            }
+            throw new RefusedWriteException(
+                    String.valueOf(failure.getMessage()), !isAboutContent(failure.getCause()), e);
+        }
+    }
+
+    private static boolean isAboutContent(@Nullable Throwable cause) {
+        return cause instanceof InvalidRecordException
+                || cause instanceof InvalidTimestampException
+                || cause instanceof RecordTooLargeException
+                || cause instanceof RecordBatchTooLargeException;
     }
 
     private static long[] send(KafkaProducer<byte[], byte[]> writer, List<SinkRecord> records)
@@ -182,6 +210,11 @@ final class KafkaLinkRemote implements LinkRemote {
                     Objects.requireNonNull(producer).commitTransaction();
                     return true;
                 });
+    }
+
+    @Override
+    public Map<String, List<GroupOffset>> committedOffsets(Set<String> groups) throws Exception {
+        return explained(() -> RemoteGroups.offsets(admin(), groups, _ -> true));
     }
 
     @Override

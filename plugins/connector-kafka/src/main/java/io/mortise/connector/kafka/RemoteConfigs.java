@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.spi.broker.HeldMessages;
+
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
@@ -81,6 +83,11 @@ final class RemoteConfigs {
                 "retention.bytes",
                 (_, bytes) -> Long.toString(Math.max(UNLIMITED, Long.parseLong(bytes))));
         excluded.forEach(configs::remove);
+        // Only Mortise has this config. The copy gets it at its promotion.
+        ConfigEntry delay = remote.get(HeldMessages.DELAY_CONFIG);
+        if (delay != null && delay.value() != null) {
+            configs.put(HeldMessages.DELAY_CONFIG, delay.value());
+        }
         return configs;
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 
 /** Reads the committed offsets of the remote groups that a link selects. */
 final class RemoteGroups {
@@ -44,8 +45,15 @@ final class RemoteGroups {
     /** Returns each group's offsets in the given partitions. Blocks. */
     Map<String, List<GroupOffset>> offsets(Set<TopicPartition> partitions)
             throws ExecutionException, InterruptedException {
+        return offsets(admin, groups(), partitions::contains);
+    }
+
+    /** Returns the offsets of the named groups in the partitions that a filter accepts. Blocks. */
+    static Map<String, List<GroupOffset>> offsets(
+            Admin admin, Set<String> groups, Predicate<TopicPartition> partitions)
+            throws ExecutionException, InterruptedException {
         Map<String, ListConsumerGroupOffsetsSpec> request = new HashMap<>();
-        groups().forEach(it -> request.put(it, new ListConsumerGroupOffsetsSpec()));
+        groups.forEach(it -> request.put(it, new ListConsumerGroupOffsetsSpec()));
         Map<String, List<GroupOffset>> offsets = new HashMap<>();
         if (!request.isEmpty()) {
             var options = new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MILLIS);
@@ -75,11 +83,12 @@ final class RemoteGroups {
     }
 
     private static List<GroupOffset> select(
-            Map<TopicPartition, OffsetAndMetadata> committed, Set<TopicPartition> partitions) {
+            Map<TopicPartition, OffsetAndMetadata> committed,
+            Predicate<TopicPartition> partitions) {
         List<GroupOffset> selected = new ArrayList<>();
         committed.forEach(
                 (where, offset) -> {
-                    if (offset != null && partitions.contains(where)) {
+                    if (offset != null && partitions.test(where)) {
                         selected.add(
                                 new GroupOffset(
                                         where.topic(),

@@ -5,6 +5,8 @@ package io.mortise.connector.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.testing.ConnectorBroker;
@@ -21,9 +23,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.math.BigInteger;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -97,7 +102,7 @@ class KafkaLinkMoveTest extends LinkFixture {
             source.deleteTopics(List.of("p.empty")).all().get();
             create("p.empty", 1, Map.of());
             write("p.empty", 1);
-            awaitWarning(broker, "-t p.empty -p 0 -o 0 -e");
+            awaitWarning(broker, "'p.empty' is promoted, but the source has a new topic");
         }
     }
 
@@ -242,6 +247,10 @@ class KafkaLinkMoveTest extends LinkFixture {
                     first.topic(topic, 1);
                     transactHere(first, topic);
                 }
+                first.request(
+                        "PATCH", "/topics/lost", "{\"configs\": {\"delivery.delay.ms\": \"1\"}}");
+                first.request(
+                        "PATCH", "/topics/back", "{\"configs\": {\"delivery.delay.ms\": \"2\"}}");
                 broker.connector(
                         "old",
                         PLUGIN,
@@ -250,6 +259,15 @@ class KafkaLinkMoveTest extends LinkFixture {
                                 .replace(kafka.bootstrap(), first.bootstrap()));
                 broker.awaitState("old", "RUNNING");
                 complete(broker, "promote", "{'topics': ['back']}");
+                assertThat(config(broker, "back", "delivery.delay.ms")).isEqualTo("2");
+                assertThatThrownBy(() -> complete(broker, "revert", "{}"))
+                        .hasMessageContaining("the source would delay its records again");
+                for (ConnectorBroker side : List.of(first, broker)) {
+                    side.request(
+                            "PATCH",
+                            "/topics/back",
+                            "{\"configs\": {\"delivery.delay.ms\": \"0\"}}");
+                }
                 broker.read("lost", 9);
                 assertThat(verify(broker).findValuesAsText("records")).containsExactly("9", "9");
                 transactHere(broker, "back");
@@ -274,9 +292,200 @@ class KafkaLinkMoveTest extends LinkFixture {
 
             assertThat(result.at("/topics/0/lag").asLong()).isZero();
             assertThat(result.path("notes").toString()).contains("'g.ahead' was beyond the copy");
+            assertThat(config(broker, "lost", "delivery.delay.ms")).isEqualTo("1");
+            broker.request(
+                    "PATCH", "/topics/lost", "{\"configs\": {\"delivery.delay.ms\": \"0\"}}");
             broker.produce("lost", "k", "new");
             assertThat(committed(local, "g.ahead", "lost").offset())
                     .isEqualTo(offsets(broker.bootstrap(), "lost").getLast());
+        }
+    }
+
+    @Test
+    void groupsReturnWithTheirOffsetsInAllTopics() throws Exception {
+        for (String topic : List.of("g.linked", "g.quiet", "g.busy")) {
+            create(topic, 1, Map.of());
+            write(topic, 5);
+        }
+        commit(source, "g.early", "g.linked", 1);
+        commit(source, "g.rewound", "g.linked", 4);
+        commit(source, "g.stays", "g.linked", 2);
+        commit(source, "g.idle", "g.quiet", 5);
+        commit(source, "g.idle", "g.busy", 5);
+        commit(source, "g.idle", "g.linked", 1);
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            link(broker, "g[.].*", ", \"source.groups\": \"g.*\"");
+            for (String topic : List.of("g.linked", "g.quiet", "g.busy")) {
+                awaitEqual(broker, topic);
+            }
+            broker.request("POST", "/connectors/old/sync", null);
+            commit(local, "g.early", "g.linked", 3);
+            commit(local, "g.rewound", "g.linked", 2);
+            commit(source, "g.stays", "g.linked", 4);
+
+            complete(broker, "revert", "{}");
+
+            assertThat(committed(source, "g.early", "g.linked").offset()).isEqualTo(3);
+            assertThat(committed(source, "g.rewound", "g.linked").offset()).isEqualTo(2);
+            assertThat(committed(source, "g.stays", "g.linked").offset()).isEqualTo(4);
+
+            // The groups follow again, so a second return does not set them back.
+            commit(source, "g.early", "g.linked", 5);
+            complete(broker, "revert", "{}");
+            assertThat(committed(source, "g.early", "g.linked").offset()).isEqualTo(5);
+            assertThat(committed(local, "g.early", "g.linked").offset()).isEqualTo(5);
+            assertThat(broker.status("old").path("lastError").asText()).isEmpty();
+
+            String promoted = "{'topics': ['g.quiet', 'g.busy']}";
+            commit(local, "g.tried", "g.busy", 2);
+            commit(source, "g.tried", "g.busy", 5);
+            assertThatThrownBy(() -> complete(broker, "promote", promoted))
+                    .hasMessageContaining(
+                            "'g.tried' has moved here, but is further in partition g.busy-0");
+            commit(local, "g.tried", "g.busy", 5);
+            complete(broker, "promote", promoted);
+            commit(local, "g.idle", "g.busy", 4);
+            commit(local, "g.idle", "g.linked", 3);
+            commit(local, "g.early", "g.linked", 0);
+            source.deleteConsumerGroups(List.of("g.idle")).all().get();
+
+            complete(broker, "revert", promoted);
+
+            assertThat(committed(source, "g.idle", "g.busy").offset()).isEqualTo(4);
+            assertThat(committed(source, "g.idle", "g.quiet").offset()).isEqualTo(5);
+            assertThat(committed(source, "g.idle", "g.linked").offset()).isEqualTo(3);
+            assertThat(committed(source, "g.early", "g.linked").offset()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void aReturnThatWouldLoseRecordsNeedsForce() throws Exception {
+        Map<String, String> compacted =
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "delete.retention.ms",
+                        "0",
+                        "max.compaction.lag.ms",
+                        "1");
+        create("l.table", 1, compacted);
+        create(
+                "l.whole",
+                1,
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "delete.retention.ms",
+                        "0",
+                        "min.compaction.lag.ms",
+                        "3600000"));
+        List<String> others = List.of("l.delayed", "l.purged", "l.processed", "l.deleted");
+        for (String topic : others) {
+            create(topic, 1, Map.of("retention.ms", "-1"));
+        }
+        write("l.table", 1);
+        try (var broker =
+                        ConnectorBroker.startWith(
+                                "logs: {compactionCheckSeconds: 1}", data, PLUGIN);
+                Admin local = admin(broker.bootstrap());
+                var producer = producer(broker.bootstrap(), Map.of())) {
+            link(broker, "l[.].*", ", \"source.groups\": \"l\"");
+            broker.awaitState("old", "RUNNING");
+            complete(broker, "promote", "{}");
+            producer.send(new ProducerRecord<>("l.table", "k0", null)).get();
+            var delayed = new ProducerRecord<>("l.delayed", "k", "later");
+            delayed.headers().add("mortise-delay-ms", "3600000".getBytes(UTF_8));
+            producer.send(delayed).get();
+            transactHere(broker, "l.whole");
+            for (String topic : List.of("l.purged", "l.processed")) {
+                send(producer, topic, 5);
+                commit(local, "l", topic, topic.equals("l.purged") ? 2 : 3);
+                local.deleteRecords(
+                                Map.of(
+                                        new TopicPartition(topic, 0),
+                                        RecordsToDelete.beforeOffset(3)))
+                        .all()
+                        .get();
+            }
+            broker.request("DELETE", "/topics/l.deleted", null);
+            assertThat(verify(broker, "l.d*").path("state").asText()).isEqualTo("EQUAL");
+            ConnectorBroker.await(
+                    () -> values(broker.bootstrap(), "l.table").isEmpty(),
+                    () -> "the tombstone is not removed");
+
+            assertThatThrownBy(() -> complete(broker, "revert", "{'topics': ['l.delayed']}"))
+                    .hasMessageContaining("not in its log yet: 1");
+            broker.produce("l.delayed", "k", "still writable");
+            assertThatThrownBy(() -> complete(broker, "revert", "{'topics': ['l.table']}"))
+                    .hasMessageContaining("may have removed tombstones of partition l.table-0")
+                    .hasMessageContaining("stay read-only");
+            assertThatThrownBy(() -> complete(broker, "revert", "{'topics': ['l.purged']}"))
+                    .hasMessageContaining("partition l.purged-0 among the offsets 0 to 2");
+            assertThat(
+                            complete(
+                                            broker,
+                                            "revert",
+                                            "{'topics': ['l.processed', 'l.whole', 'l.deleted']}")
+                                    .path("notes")
+                                    .toString())
+                    .contains("groups are past them", "'l.deleted' was deleted here");
+            assertThat(complete(broker, "revert", "{'force': true}").path("notes").toString())
+                    .contains("not in its log yet: 1", "l.table-0", "l.purged-0");
+            awaitEqual(broker, "l.deleted");
+        }
+    }
+
+    @Test
+    void aRecordThatTheSourceRefusesHoldsUpOnlyItsPartition() throws Exception {
+        create("w.small", 1, Map.of("max.message.bytes", "2000"));
+        create("w.table", 1, Map.of("cleanup.policy", "compact"));
+        create("w.other", 1, Map.of());
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            link(
+                    broker,
+                    "w[.].*",
+                    ", \"source.groups\": \"w\", \"topic.configs.exclude\":"
+                            + " \"max.message.bytes,cleanup.policy\"");
+            broker.awaitState("old", "RUNNING");
+            complete(broker, "promote", "{}");
+            try (var producer = producer(broker.bootstrap(), Map.of())) {
+                send(producer, "w.table", 5);
+                producer.send(new ProducerRecord<>("w.table", "no key")).get();
+                send(producer, "w.table", 3);
+                producer.send(new ProducerRecord<>("w.table", "no key")).get();
+                String large = new BigInteger(40_000, new Random(1)).toString(36);
+                producer.send(new ProducerRecord<>("w.small", large)).get();
+                send(producer, "w.other", 5);
+            }
+            commit(local, "w", "w.table", 6);
+            complete(broker, "promote", "{'reverse': true}");
+
+            awaitValues(broker, "w.other");
+            ConnectorBroker.await(
+                    () -> values(kafka.bootstrap(), "w.table").size() == 5,
+                    () -> "the records before the refused one are not copied back");
+            complete(broker, "revert", "{'topics': ['w.other']}");
+            awaitWarning(broker, "w.table-0 is not copied back from offset 5");
+            assertThatThrownBy(() -> complete(broker, "revert", "{'topics': ['w.table']}"))
+                    .hasMessageContaining("the source refuses that record");
+            assertThat(
+                            complete(broker, "revert", "{'topics': ['w.table'], 'force': true}")
+                                    .path("notes")
+                                    .toString())
+                    .contains("left out: 2, the first at offset 5");
+            List<String> expected = new ArrayList<>(values(broker.bootstrap(), "w.table"));
+            expected.remove(9);
+            expected.remove(5);
+            assertThat(values(kafka.bootstrap(), "w.table")).isEqualTo(expected);
+            assertThat(committed(source, "w", "w.table").offset())
+                    .isEqualTo(offsets(kafka.bootstrap(), "w.table").get(5));
+
+            alter("w.small", "max.message.bytes", "100000");
+            broker.request("POST", "/connectors/old/restart", null);
+            awaitValues(broker, "w.small");
+            complete(broker, "revert", "{}");
         }
     }
 

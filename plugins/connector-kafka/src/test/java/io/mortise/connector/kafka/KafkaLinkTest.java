@@ -329,8 +329,9 @@ class KafkaLinkTest extends LinkFixture {
     void recordsThatWereDeletedUnreadAreReported() throws Exception {
         create("missed", 1, Map.of());
         write("missed", 2);
+        create("missed.not", 1, Map.of());
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
-            link(broker, "missed", "");
+            link(broker, "missed.*", "");
             List<String> early = awaitEqual(broker, "missed").subList(1, 3);
             broker.request("POST", "/connectors/old/pause", null);
             assertThatThrownBy(() -> broker.request("DELETE", "/connectors/old/positions", null))
@@ -345,7 +346,9 @@ class KafkaLinkTest extends LinkFixture {
                     .containsExactly(0L, 1L, 7L, 8L, 9L);
             assertThat(KafkaContent.of(broker.bootstrap(), "missed")).containsAll(early);
             broker.request("POST", "/connectors/old/restart", null);
-            assertThat(verify(broker).path("message").asText())
+            JsonNode report = verify(broker);
+            assertThat(report.findValuesAsText("topic")).containsExactly("missed.not");
+            assertThat(report.path("message").asText())
                     .isEqualTo(
                             "partition missed-0: the source deleted the offsets 2 to 6 before they"
                                     + " were copied");

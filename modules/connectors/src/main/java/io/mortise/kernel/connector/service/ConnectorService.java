@@ -19,6 +19,7 @@ import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.held.HeldDirectory;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
@@ -100,11 +101,7 @@ public final class ConnectorService implements NodeService {
                                 environment.scheduler(),
                                 environment.clock()),
                         load == null ? (_, _, _) -> {} : load::countWrites,
-                        new Links(
-                                () ->
-                                        node.protocols()
-                                                .with(ConsumerGroupImports.class)
-                                                .get("kafka")));
+                        links(node));
         if (node.cluster() != null) {
             pool =
                     core.closings()
@@ -142,6 +139,13 @@ public final class ConnectorService implements NodeService {
             load.watch(new ConnectorFindings(connectors)::all);
         }
         registerActivators(core, connectors.host());
+    }
+
+    private static Links links(ActiveNode node) {
+        HeldDirectory held = node.held().directory();
+        return new Links(
+                () -> node.protocols().with(ConsumerGroupImports.class).get("kafka"),
+                topic -> held.summary(topic).thenApply(it -> it.delayed() + it.undecided()));
     }
 
     private static ConnectorServices services(

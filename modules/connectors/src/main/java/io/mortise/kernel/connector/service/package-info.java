@@ -4,8 +4,9 @@
  * Adds the connector runtime, its routes and its plugins to a node.
  *
  * <p>Imports {@code admin}, {@code cluster}, {@code config}, {@code connector}, {@code
- * connector.convert}, {@code connector.settings}, {@code delivery}, {@code link}, {@code metadata},
- * {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code security}, {@code topic}.
+ * connector.convert}, {@code connector.settings}, {@code delivery}, {@code held}, {@code link},
+ * {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code
+ * security}, {@code topic}.
  */
 @NullMarked
 package io.mortise.kernel.connector.service;

@@ -268,7 +268,7 @@ paths:
     post:
       operationId: revertLink
       tags: [connectors]
-      summary: Return a link's promoted topics to the source
+      summary: Return a link's promoted topics and moved groups to the source
       description: Needs the same rights as a promotion with `reverse`. Repeat the request until it is `done`.
       parameters: [{$ref: '#/components/parameters/owningTenant'}]
       requestBody:
@@ -278,7 +278,7 @@ paths:
               type: object
               properties:
                 topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
-                force: {type: boolean, description: "Also if groups must repeat records, or records have expired here"}
+                force: {type: boolean, description: "Also if groups must repeat records, or some records cannot return"}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/LinkProgress'}
@@ -500,7 +500,7 @@ components:
             properties:
               id: {type: string}
               state: {type: string, enum: [RUNNING, EQUAL, DIFFERENT, FAILED]}
-              message: {type: string, description: "The first difference, or the failure"}
+              message: {type: string, description: "The first difference of up to 20 topics, or the failure"}
               read: {type: integer, format: int64, description: The records read from the source}
               topics:
                 type: array

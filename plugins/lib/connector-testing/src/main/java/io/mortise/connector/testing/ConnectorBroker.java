@@ -60,13 +60,23 @@ public final class ConnectorBroker implements AutoCloseable {
      */
     public static ConnectorBroker start(Path data, int kafkaPort, String... connectorPlugins)
             throws IOException, InterruptedException {
+        return new ConnectorBroker(
+                builder(data, connectorPlugins).port("kafka", kafkaPort).start());
+    }
+
+    /** Starts a broker with a configuration in YAML. */
+    public static ConnectorBroker startWith(String config, Path data, String... connectorPlugins)
+            throws IOException, InterruptedException {
+        return new ConnectorBroker(builder(data, connectorPlugins).config(config).start());
+    }
+
+    private static EmbeddedBroker.Builder builder(Path data, String... connectorPlugins) {
         String[] plugins =
                 Stream.concat(
                                 Stream.of("protocol-mqtt", "protocol-kafka", "storage-segment"),
                                 Stream.of(connectorPlugins))
                         .toArray(String[]::new);
-        return new ConnectorBroker(
-                EmbeddedBroker.builder(data).plugins(plugins).port("kafka", kafkaPort).start());
+        return EmbeddedBroker.builder(data).plugins(plugins);
     }
 
     /** Restores a backup into an empty directory, and starts a broker there. */

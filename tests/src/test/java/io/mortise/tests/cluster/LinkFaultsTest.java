@@ -183,12 +183,38 @@ final class LinkFaultsTest {
         writer.get();
 
         BrokerProcess active = cluster.node(cluster.awaitActive());
-        assertThat(active.command("link", "revert", "old"))
-                .contains("'ledger' is back in the source");
+        revertWithTheMovedGroup(kafka, active);
         assertThat(withoutOffsets(kafka.bootstrap()))
                 .hasSize(commits.get() * 10)
                 .isEqualTo(withoutOffsets(active.bootstrap()));
         assertThat(active.command("link", "status", "old")).containsPattern("ledger +REVERTED");
+    }
+
+    private static void revertWithTheMovedGroup(ApacheKafka kafka, BrokerProcess node)
+            throws Exception {
+        assertThatThrownBy(() -> node.command("link", "revert", "old"))
+                .hasMessageContaining("needs Read on group 'billing'");
+        try (Admin admin =
+                Admin.create(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()))) {
+            admin.createAcls(
+                            List.of(
+                                    acl(
+                                            "User:link",
+                                            ResourceType.GROUP,
+                                            "billing",
+                                            AclOperation.READ)))
+                    .all()
+                    .get();
+            assertThat(node.command("link", "revert", "old"))
+                    .contains("'ledger' is back in the source");
+            assertThat(
+                            admin.listConsumerGroupOffsets("billing")
+                                    .partitionsToOffsetAndMetadata()
+                                    .get()
+                                    .values())
+                    .map(OffsetAndMetadata::offset)
+                    .containsExactly(101L);
+        }
     }
 
     private void awaitCopiedBack(ApacheKafka kafka, ClusterProcesses cluster, Future<?> writer)
@@ -264,6 +290,8 @@ final class LinkFaultsTest {
     /** Adds a listener with SCRAM, which advertises the port of the relay that adds TLS. */
     private static String configuration(int port, int relayed, int advertised) {
         return """
+        # Kafka forgets a start offset that it has not checkpointed before it is killed.
+        log.initial.task.delay.ms=1000
         listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%3$d
         advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://localhost:%4$d
         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,RELAYED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT

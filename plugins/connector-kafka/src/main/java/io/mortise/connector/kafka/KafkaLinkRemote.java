@@ -24,6 +24,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -231,6 +232,11 @@ final class KafkaLinkRemote implements LinkRemote {
             if (e.getCause() instanceof UnknownMemberIdException) {
                 throw new IllegalStateException(
                         "group '%s' has members in the source. Stop them first".formatted(group));
+            }
+            if (e.getCause() instanceof AuthorizationException) {
+                throw new IllegalStateException(
+                        "the link's user needs Read on group '%s' and its topics in the source"
+                                .formatted(group));
             }
             throw Cluster.explain(e);
         }

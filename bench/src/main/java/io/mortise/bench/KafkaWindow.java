@@ -33,7 +33,7 @@ public final class KafkaWindow implements ProducerWindow.Client {
                                 "linger.ms",
                                 options.number("linger", 0),
                                 "batch.size",
-                                131_072),
+                                options.number("batch", 131_072)),
                         new ByteArraySerializer(),
                         new ByteArraySerializer());
     }

@@ -5,7 +5,7 @@
 # Sourced by bench/run; sizes: bench/README.md.
 source "$root/bench/suites/amqp.sh"
 BROKER_NODES=1 source "$root/bench/suites/fleet.sh"
-first_seconds=${FIRST_WARMUP:-30} connected=0
+first_seconds=${FIRST_WARMUP:-25} connected=0
 
 kafka_batches() { # WARMUP_SECONDS
     loader io.mortise.bench.KafkaWindow --topic=batches "--bootstrap=127.0.0.1:$(node_port "$active" kafka)" "--pids=$pid" \
@@ -14,7 +14,7 @@ kafka_batches() { # WARMUP_SECONDS
 deliveries() { # NODE WARMUP_SECONDS
     loader io.mortise.bench.MqttFlow "--port=$(node_port "$1" mqtt)" "--pid=$pid" --prefix=devices --qos=1 --credit=100 "--warmup=$2" "--seconds=$seconds"
 }
-acknowledgements() { amqp_port=$(node_port "$active" amqp) measure mortise "$1" confirmed 1 100; } # WARMUP_SECONDS
+acknowledgements() { peer="" amqp_port=$(node_port "$active" amqp) measure mortise "$1" confirmed 1 100 && echo; } # WARMUP_SECONDS
 
 new_devices() { # WARMUP_SECONDS: only its first call connects many
     local count=$(($1 == first_seconds ? 9000 : 3000)) cpu began

@@ -265,8 +265,8 @@ final class LinkReturn {
                                         : ". The link reports: " + status.lastError());
             }
         }
-        requireNoLoss(); // The last batch may have found one, or a message was held before the
-        // fence.
+        // The last batch may have found a loss, or a message was held before the fence.
+        requireNoLoss();
         return null;
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 final class LinkMoveCommands {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** How long a promotion or a return may wait without progress. */
+    /** The timeout for a promotion or revert that makes no progress. */
     private static final long STALLED_SECONDS = 90;
 
     private LinkMoveCommands() {}

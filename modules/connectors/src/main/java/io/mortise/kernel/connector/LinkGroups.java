@@ -51,7 +51,7 @@ final class LinkGroups {
     /** The maximum number of offsets that one task follows, in all groups together. */
     static final int MAX_OFFSETS = 20_000;
 
-    /** What to do about a group that has offsets of its own on both sides. */
+    /** The remedy for a group that has committed offsets on both clusters. */
     static final String CONFLICT_REMEDY =
             "To use the source's offsets, take it out of source.groups, delete it here, and put it"
                 + " back. To keep the local ones, stop its consumers there, and delete it there";

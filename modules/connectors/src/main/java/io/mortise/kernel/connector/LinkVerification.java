@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class LinkVerification {
     private static final Logger LOG = LoggerFactory.getLogger(LinkVerification.class);
 
-    /** A verification ends if nobody has asked for its report for this long. */
+    /** The idle timeout of a verification, measured from the last request for its report. */
     private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final int MAX_NAMED_DIFFERENCES = 20;

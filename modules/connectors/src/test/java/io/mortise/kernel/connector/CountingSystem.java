@@ -6,8 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
-import io.mortise.spi.connector.Guarantee;
-import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourcePosition;
@@ -22,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A system that has the numbers from 0 on, one row of them for each task. */
-class CountingSystem implements ConnectorProvider, SourceConnector {
+class CountingSystem extends AbstractTestConnector implements ConnectorProvider, SourceConnector {
     /** How many numbers there are in each row. */
     volatile int end;
 
@@ -51,6 +49,10 @@ class CountingSystem implements ConnectorProvider, SourceConnector {
         SourceRecord make(int row, int number);
     }
 
+    CountingSystem() {
+        super("counting");
+    }
+
     SourceRecord record(String topic, int row, int number, String value) {
         return record(topic, -1, row, number, value);
     }
@@ -69,29 +71,6 @@ class CountingSystem implements ConnectorProvider, SourceConnector {
     @Override
     public List<Connector> connectors() {
         return List.of(this);
-    }
-
-    @Override
-    public String name() {
-        return "counting";
-    }
-
-    @Override
-    public String description() {
-        return "Numbers";
-    }
-
-    @Override
-    public List<Setting> settings() {
-        return List.of();
-    }
-
-    @Override
-    public void test(TaskContext context) {}
-
-    @Override
-    public Guarantee guarantee(Settings settings) {
-        return Guarantee.EXACTLY_ONCE;
     }
 
     @Override

@@ -9,13 +9,11 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.RetriableException;
-import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
@@ -45,7 +43,8 @@ class LinkCrashTest {
     private final ConnectorDefinition link = ConnectorNode.definition("l", List.of(), Map.of());
 
     /** A link, and its source with one partition that is empty at first. */
-    private static final class Source implements LinkConnector, LinkTask, LinkRemote {
+    private static final class Source extends AbstractTestConnector
+            implements LinkConnector, LinkTask, LinkRemote {
         private final NavigableMap<Long, SinkRecord> committed = new ConcurrentSkipListMap<>();
         private final List<SinkRecord> open = new ArrayList<>();
         private volatile long end;
@@ -56,27 +55,8 @@ class LinkCrashTest {
         /** Whether the next commit takes effect before it fails, or null if it does not fail. */
         private volatile @Nullable Boolean failingCommit;
 
-        @Override
-        public String name() {
-            return "link";
-        }
-
-        @Override
-        public String description() {
-            return "A link for tests.";
-        }
-
-        @Override
-        public List<Setting> settings() {
-            return List.of();
-        }
-
-        @Override
-        public void test(TaskContext context) {}
-
-        @Override
-        public Guarantee guarantee(Settings settings) {
-            return Guarantee.EXACTLY_ONCE;
+        Source() {
+            super("link");
         }
 
         @Override

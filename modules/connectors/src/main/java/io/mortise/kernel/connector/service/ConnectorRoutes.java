@@ -439,7 +439,10 @@ final class ConnectorRoutes {
         return link;
     }
 
-    /** Whoever changes a link decides where its promoted topics are copied, so must read them. */
+    /**
+     * Requires read access to reversed topics, because a change of the link can redirect their
+     * copy.
+     */
     private void judgeCopiesBack(AdminCall call, ConnectorDefinition connector) {
         if (connectors.catalog().isLink(connector)) {
             for (PromotedTopic topic : connectors.linkControl().promoted(connector)) {

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts and logs the failures of one kind of topic rule, because many clients cannot be told of
- * them. At most one failure a minute is a warning. Thread-safe.
+ * The failure metric and log of one kind of topic rule. MQTT 3.1.1 and QoS 0 have no error reply,
+ * so these may be the only record of a failure. Logs at most one warning a minute. Thread-safe.
  */
 public final class RuleFailures {
     private static final Logger LOG = LoggerFactory.getLogger(RuleFailures.class);

@@ -25,7 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** What a client is told when a topic rule fails. */
+/** Tests the replies to a client when a topic rule fails. */
 class RuleFailuresTest {
     @Test
     void refusalsKeepTheOrderOfAcknowledgements() {

@@ -12,9 +12,12 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads how full the memory of this JVM is. */
 public final class JvmMemory {
+    private static final String ZGC_MINOR = "ZGC Minor Cycles";
+
     /** The heap of this JVM. */
     public static final Heap HEAP = new OldGeneration();
 
@@ -60,14 +63,23 @@ public final class JvmMemory {
 
     /** Returns how long ZGC has collected the young generation alone since the JVM started. */
     static long youngCycleMillis() {
-        return collectionMillis("ZGC Minor Cycles"::equals);
+        return collectionMillis(ZGC_MINOR::equals);
     }
 
-    private static long collectionMillis(Predicate<String> collector) {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .filter(it -> collector.test(it.getName()))
-                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+    /** Returns how often ZGC has collected the young generation alone since the JVM started. */
+    static long youngCycles() {
+        return collectors(ZGC_MINOR::equals)
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
+    }
+
+    private static long collectionMillis(Predicate<String> name) {
+        return collectors(name).mapToLong(GarbageCollectorMXBean::getCollectionTime).sum();
+    }
+
+    private static Stream<GarbageCollectorMXBean> collectors(Predicate<String> name) {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(it -> name.test(it.getName()));
     }
 
     private static final class OldGeneration implements Heap {

@@ -24,9 +24,12 @@ public final class SoftHeapLimit {
     private static final double BUSY_FRACTION = 0.1;
 
     /**
-     * The room halves after this many samples in which collections took less than a quarter of
-     * that.
+     * The room also doubles after more collections than this within {@link #CALM_SAMPLES}. They
+     * would promote short-lived objects, such as Raft entries, which only a major collection frees.
      */
+    private static final int MAX_COLLECTIONS = 3;
+
+    /** The room halves after this many samples with at most one collection, if that was short. */
     private static final int CALM_SAMPLES = 40;
 
     /** The room while the broker loads its state, and the samples for which that lasts. */
@@ -41,6 +44,7 @@ public final class SoftHeapLimit {
     private final AtomicInteger recoverySamples = new AtomicInteger();
     private long roomBytes = MIN_ROOM_BYTES;
     private long recentMillis;
+    private long recentCollections;
     private int samples;
 
     SoftHeapLimit(long maxBytes) {
@@ -69,12 +73,19 @@ public final class SoftHeapLimit {
     private void adjust() {
         var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         long collectedMillis = JvmMemory.youngCycleMillis();
+        long collections = JvmMemory.youngCycles();
         long current = 0;
         try {
             while (true) {
-                long before = collectedMillis;
+                long earlierMillis = collectedMillis;
+                long earlierCollections = collections;
                 collectedMillis = JvmMemory.youngCycleMillis();
-                long next = next(JvmMemory.HEAP.occupiedBytes(), collectedMillis - before);
+                collections = JvmMemory.youngCycles();
+                long next =
+                        next(
+                                JvmMemory.HEAP.occupiedBytes(),
+                                collections - earlierCollections,
+                                collectedMillis - earlierMillis);
                 if (next != current) {
                     current = next;
                     options.setVMOption("SoftMaxHeapSize", Long.toString(next));
@@ -89,17 +100,19 @@ public final class SoftHeapLimit {
     /**
      * Adds a sample, and returns the limit in bytes.
      *
-     * @param collectingMillis the time of the young collections that have ended since the last
-     *     sample
+     * @param collections the young collections that have ended since the last sample
+     * @param collectingMillis their time
      */
-    long next(long longLivedBytes, long collectingMillis) {
+    long next(long longLivedBytes, long collections, long collectingMillis) {
+        recentCollections += collections;
         recentMillis += collectingMillis;
         samples++;
         double busyMillis = BUSY_FRACTION * SAMPLE_MILLIS * Math.max(samples, 4);
-        if (recentMillis > busyMillis) {
+        if (recentMillis > busyMillis || recentCollections > MAX_COLLECTIONS) {
             resize(2 * roomBytes);
         } else if (samples == CALM_SAMPLES) {
-            resize(recentMillis < busyMillis / 4 ? roomBytes / 2 : roomBytes);
+            boolean calm = recentCollections <= 1 && recentMillis < busyMillis / 4;
+            resize(calm ? roomBytes / 2 : roomBytes);
         }
         boolean recovering = recoverySamples.getAndUpdate(it -> Math.max(0, it - 1)) > 0;
         return Math.min(
@@ -111,6 +124,7 @@ public final class SoftHeapLimit {
 
     private void resize(long bytes) {
         roomBytes = Math.clamp(bytes, MIN_ROOM_BYTES, MAX_ROOM_BYTES);
+        recentCollections = 0;
         recentMillis = 0;
         samples = 0;
     }

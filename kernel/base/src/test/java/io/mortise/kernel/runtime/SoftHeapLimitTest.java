@@ -15,7 +15,7 @@ final class SoftHeapLimitTest {
     private long after(int samples, long longLivedMegabytes, long collectingMillis) {
         long bytes = 0;
         for (int i = 0; i < samples; i++) {
-            bytes = limit.next(longLivedMegabytes * MB, collectingMillis);
+            bytes = limit.next(longLivedMegabytes * MB, /* collections= */ 0, collectingMillis);
         }
         return bytes / MB;
     }
@@ -33,6 +33,23 @@ final class SoftHeapLimitTest {
         assertThat(after(100, 0, 80)).isEqualTo(384);
         assertThat(after(200, 0, 10)).as("a steady load").isEqualTo(384);
         assertThat(after(200, 0, 0)).isEqualTo(48);
+    }
+
+    /** Returns the room after a minute in which a short collection ends at the given interval. */
+    private long afterCollectionsEvery(int seconds) {
+        long bytes = 0;
+        for (int sample = 0; sample < 240; sample++) {
+            bytes = limit.next(0, sample % (4 * seconds) == 0 ? 1 : 0, /* collectingMillis= */ 0);
+        }
+        return bytes / MB;
+    }
+
+    @Test
+    void frequentCollectionsGetMoreRoomEvenIfTheyAreShort() {
+        assertThat(afterCollectionsEvery(4)).isEqualTo(48);
+        assertThat(afterCollectionsEvery(2)).isEqualTo(384);
+        assertThat(afterCollectionsEvery(4)).as("a steady load").isEqualTo(384);
+        assertThat(afterCollectionsEvery(10)).as("an idle broker").isEqualTo(48);
     }
 
     @Test

@@ -34,24 +34,31 @@ __attribute__((constructor)) static void attach(void) {
     close(file);
 }
 
-static void note_forced_size(int file, off_t size) {
-    char name[32], target[4096] = {0};
+// Returns the new value for shared->forced if the file is the open Raft segment, and 0 otherwise.
+// The zeros at its end are preallocated space, which later entries overwrite.
+static int64_t written_so_far(int file) {
+    char name[32], target[4096] = {0}, block[4096];
     sprintf(name, "/proc/self/fd/%d", file);
     const char *segment = readlink(name, target, sizeof target - 1) > 0 ? strstr(target, OPEN_SEGMENT) : NULL;
-    if (segment) shared->forced = atoll(segment + strlen(OPEN_SEGMENT)) << 32 | size;
+    struct stat status;
+    if (!segment || fstat(file, &status) != 0) return 0;
+    for (off_t end = status.st_size, start; end > 0; end = start) {
+        start = end > (off_t) sizeof block ? end - (off_t) sizeof block : 0;
+        for (ssize_t length = pread(file, block, end - start, start); length > 0; length--) {
+            if (block[length - 1] != 0) return atoll(segment + strlen(OPEN_SEGMENT)) << 32 | (start + length);
+        }
+    }
+    return 0;
 }
 
 static int delayed(long call, int file) {
-    // Ratis' writer appends at the file's position. Any other caller forces the whole segment.
-    struct stat status;
-    off_t written = lseek(file, 0, SEEK_CUR);
-    if (written == 0 && fstat(file, &status) == 0) written = status.st_size;
+    int64_t written = written_so_far(file);
     int64_t releases = shared->releases;
     for (int64_t waited = 0; waited < shared->delay_millis && releases == shared->releases; waited += STEP_MILLIS) {
         usleep(1000 * STEP_MILLIS);
     }
     if (syscall(call, file) != 0) return -1;
-    if (written > 0) note_forced_size(file, written);
+    if (written > 0) shared->forced = written;
     return 0;
 }
 

@@ -60,6 +60,7 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
 
     private final GroupLog.Listener listener;
     private final LogDirectorySync sync;
+    private final SegmentWriters writers;
     private final ApplyBacklog backlog;
     private final Clock clock;
     private final @Nullable CheckpointInfo checkpoint;
@@ -79,9 +80,11 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
             Position applied,
             GroupLog.Listener listener,
             LogDirectorySync sync,
+            SegmentWriters writers,
             ApplyBacklog backlog,
             Clock clock) {
         this.sync = sync;
+        this.writers = writers;
         this.backlog = backlog;
         this.clock = clock;
         this.listener = listener;
@@ -159,7 +162,7 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
         lastForce = new Force(index, clock.nanoTime());
         RaftLog log = raftLog;
         if (log != null) {
-            SegmentChecksums.attach(log);
+            writers.attach(log);
         }
         try {
             sync.forceNewSegment();

@@ -26,7 +26,7 @@ public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
 
     private static final LongCounter COUNTER = new Counter(() -> {});
-    private static final LongCounter ENTRIES = new Counter(SegmentChecksums::beforeEntry);
+    private static final LongCounter ENTRIES = new Counter(SegmentWriters::beforeEntry);
 
     private record Counter(Runnable onIncrement) implements LongCounter {
         @Override

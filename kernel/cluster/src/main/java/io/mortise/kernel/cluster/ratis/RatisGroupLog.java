@@ -165,7 +165,8 @@ public final class RatisGroupLog implements GroupLog {
         boolean formatted = prepare(applied, initial);
         var sync = new LogDirectorySync(files, folder.path(), segments);
         var backlog = new ApplyBacklog(applied.index());
-        var machine = new ListenerStateMachine(applied, listener, sync, backlog, clock);
+        var writers = new SegmentWriters(files, root, segments);
+        var machine = new ListenerStateMachine(applied, listener, sync, writers, backlog, clock);
         var grace = new PauseGrace(clock, electionTimeoutMillis);
         var gate =
                 new RequestGate(

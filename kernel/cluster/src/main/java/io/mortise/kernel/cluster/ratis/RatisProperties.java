@@ -22,12 +22,6 @@ final class RatisProperties {
 
     private static final int SEGMENT_BYTES = 8 << 20;
 
-    /**
-     * Ratis writes this many zeros ahead, which the next force sends to the disk. Larger entries
-     * overwrite their zeros before that.
-     */
-    private static final int PREALLOCATED_BYTES = 64 << 10;
-
     private static final int QUEUE_BYTES = 16 << 20;
 
     private RatisProperties() {}
@@ -79,7 +73,8 @@ final class RatisProperties {
         // Otherwise Ratis writes and forces a further entry for every commit.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(SEGMENT_BYTES));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
+        // SegmentWriter preallocates instead.
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(0));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(3 * SEGMENT_BYTES));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, bytes(QUEUE_BYTES));

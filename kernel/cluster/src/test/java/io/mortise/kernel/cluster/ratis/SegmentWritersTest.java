@@ -15,24 +15,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 @Tag("system")
-class SegmentChecksumsTest {
+class SegmentWritersTest {
     @Test
-    void ratisVerifiesTheChecksumsOfTheJdkAfterARestart(@TempDir Path directory) throws Exception {
+    void ratisReadsAllSegmentsAfterARestart(@TempDir Path directory) throws Exception {
         try (var member =
                 new TestMember(directory, TestMember.threeMembers().subList(0, 1), 0, 500)) {
             member.copiedUpTo = new GroupLog.Position(1, 0);
             member.start();
             Await.until("the election", () -> member.elected);
-            for (String text : List.of("a", "b".repeat(1_001), "c".repeat(300_007))) {
+            List<String> texts = new ArrayList<>(List.of("a", "b".repeat(1_001)));
+            texts.addAll(Collections.nCopies(5, "c".repeat(2_000_007))); // begins a second segment
+            texts.add("d");
+            for (String text : texts) {
                 int before = member.applied.size();
                 member.log().propose(text.getBytes(UTF_8));
                 Await.until("the commit", () -> member.applied.size() > before);
             }
             List<String> written = List.copyOf(member.applied);
-            assertThat(new SegmentChecksums(member.log().openLog()).isReplaced()).isTrue();
+            assertThat(SegmentWriters.isInstalled(member.log().openLog())).isTrue();
 
             member.stop();
             member.start();

@@ -1,0 +1,114 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.ratis;
+
+import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.FileLayer.OpenMode;
+import io.mortise.spi.runtime.StorageFile;
+
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * Installs a {@link SegmentWriter} for each segment that Ratis opens.
+ *
+ * <p>Ratis has no setting for this. The only call that it makes between the creation of a segment
+ * and its first entry counts the entry, so {@link NoMetrics} passes that call on. Confined to the
+ * thread that writes the log.
+ */
+final class SegmentWriters {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentWriters.class);
+    private static final ThreadLocal<Attachment> ATTACHED = new ThreadLocal<>();
+    private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
+    private static final Field WRITER = field(WORKER.getType(), "out");
+    private static final Field BUFFER = field(WORKER.getType(), "writeBuffer");
+
+    private record Attachment(SegmentWriters writers, Object worker) {}
+
+    private final FileLayer files;
+    private final Path root;
+    private final Segments segments;
+
+    /**
+     * Creates the installer.
+     *
+     * @param root the path of {@code files}
+     */
+    SegmentWriters(FileLayer files, Path root, Segments segments) {
+        this.files = files;
+        this.root = root;
+        this.segments = segments;
+    }
+
+    /** Declares that the calling thread writes a log. */
+    void attach(RaftLog log) {
+        if (ATTACHED.get() == null) {
+            ATTACHED.set(new Attachment(this, get(WORKER, log)));
+        }
+    }
+
+    /** Called before each entry is written. */
+    static void beforeEntry() {
+        Attachment attached = ATTACHED.get();
+        if (attached != null
+                && get(WRITER, attached.worker()) instanceof SegmentedRaftLogOutputStream open
+                && !(open instanceof SegmentWriter)) {
+            attached.writers().replace(attached.worker(), open);
+        }
+    }
+
+    /** Returns true if the open segment of a log has a {@link SegmentWriter}. */
+    static boolean isInstalled(RaftLog log) {
+        return get(WRITER, get(WORKER, log)) instanceof SegmentWriter;
+    }
+
+    /** After a failure, the original is closed, so that Ratis fails to write the entry. */
+    private void replace(Object worker, SegmentedRaftLogOutputStream original) {
+        try {
+            original.close();
+            WRITER.set(worker, open((ByteBuffer) get(BUFFER, worker)));
+        } catch (IOException | IllegalAccessException e) {
+            LOG.error("Cannot reopen the current segment of the Raft log", e);
+        }
+    }
+
+    private SegmentWriter open(ByteBuffer buffer) throws IOException {
+        String path = Objects.requireNonNull(segments.openSegment());
+        StorageFile file = files.open(path, OpenMode.WRITE);
+        try {
+            return new SegmentWriter(root.resolve(path).toFile(), file, buffer);
+        } catch (IOException e) {
+            try (file) {
+                throw e;
+            }
+        }
+    }
+
+    private static Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Field field(Class<?> owner, String name) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("this version of Ratis is not supported", e);
+        }
+    }
+}

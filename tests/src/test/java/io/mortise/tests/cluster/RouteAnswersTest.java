@@ -83,8 +83,10 @@ class RouteAnswersTest {
                             member(group, group.awaitActive(), List.of()),
                             member(group, group.passive(), List.of()));
             for (Node node : nodes) {
-                // A follower applies the last user only after its next heartbeat.
-                while (answers(http, node, "GET /health").endsWith("401")) {
+                // A follower applies the last user only after its next heartbeat, and checks the
+                // logins of this route itself.
+                while (!node.users.isEmpty()
+                        && answers(http, node, "DELETE /api/v1/profile").endsWith("401")) {
                     TimeUnit.MILLISECONDS.sleep(200);
                 }
             }

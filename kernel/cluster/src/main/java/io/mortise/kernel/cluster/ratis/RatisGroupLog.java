@@ -545,7 +545,11 @@ public final class RatisGroupLog implements GroupLog {
         if (now != null) {
             now.machine().detach();
             now.connections().dropAll();
-            close(now.server(), now.sockets());
+            try {
+                close(now.server(), now.sockets());
+            } finally {
+                SegmentWriters.awaitEnd(now.division().getRaftLog());
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,7 +20,10 @@ import java.util.zip.CRC32C;
  *
  * <p>Ratis' own writer computes checksums without the processor's instructions, and writes every
  * byte to the page cache twice: first as a zero. This one uses direct I/O for large writes, because
- * the log is forced at once and rarely read. Not thread-safe.
+ * the log is forced at once and rarely read.
+ *
+ * <p>Thread-safe: if a write takes over 3 s while the log closes, Ratis closes this writer from
+ * another thread, and then frees its buffer.
  */
 final class SegmentWriter extends SegmentedRaftLogOutputStream {
     /** Writes of at least this size use direct I/O. */
@@ -34,6 +38,7 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
     private long end;
     private long allocated;
     private boolean unforced;
+    private boolean closed;
 
     /**
      * Continues a segment that ends with its header or last entry.
@@ -52,7 +57,8 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
     }
 
     @Override
-    public void write(LogEntryProto entry) throws IOException {
+    public synchronized void write(LogEntryProto entry) throws IOException {
+        checkOpen();
         int entryBytes = entry.getSerializedSize();
         int checkedBytes = CodedOutputStream.computeUInt32SizeNoTag(entryBytes) + entryBytes;
         if (checkedBytes + Integer.BYTES > buffer.remaining()) {
@@ -69,11 +75,18 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
     }
 
     @Override
-    public void flush() throws IOException {
+    public synchronized void flush() throws IOException {
+        checkOpen();
         writeBuffer();
         if (unforced) {
             unforced = false;
             file.force();
+        }
+    }
+
+    private void checkOpen() throws ClosedChannelException {
+        if (closed) {
+            throw new ClosedChannelException();
         }
     }
 
@@ -100,10 +113,15 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
 
     /** Forces the entries, and removes the zeros after them. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        if (closed) {
+            return;
+        }
         try (file) {
             flush();
             file.truncate(end);
+        } finally {
+            closed = true;
         }
     }
 }

@@ -18,6 +18,7 @@ import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Installs a {@link SegmentWriter} for each segment that Ratis opens.
@@ -32,6 +33,8 @@ final class SegmentWriters {
     private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
     private static final Field WRITER = field(WORKER.getType(), "out");
     private static final Field BUFFER = field(WORKER.getType(), "writeBuffer");
+    private static final Field RUNNING = field(WORKER.getType(), "running");
+    private static final Field EXECUTOR = field(WORKER.getType(), "workerThreadExecutor");
 
     private record Attachment(SegmentWriters writers, Object worker) {}
 
@@ -72,12 +75,27 @@ final class SegmentWriters {
         return get(WRITER, get(WORKER, log)) instanceof SegmentWriter;
     }
 
+    /**
+     * Waits until the thread of a closed log has ended. Ratis waits for only 3 s, after which a
+     * slow disk could still change the files of a log that was opened again. Called on any other
+     * thread.
+     */
+    static void awaitEnd(RaftLog log) {
+        Object worker = get(WORKER, log);
+        set(RUNNING, worker, false); // Another thread may still be closing the log.
+        ((ExecutorService) get(EXECUTOR, worker)).close();
+    }
+
     /** After a failure, the original is closed, so that Ratis fails to write the entry. */
     private void replace(Object worker, SegmentedRaftLogOutputStream original) {
         try {
             original.close();
-            WRITER.set(worker, open((ByteBuffer) get(BUFFER, worker)));
-        } catch (IOException | IllegalAccessException e) {
+            SegmentWriter writer = open((ByteBuffer) get(BUFFER, worker));
+            set(WRITER, worker, writer);
+            if (!(boolean) get(RUNNING, worker)) {
+                writer.close(); // Ratis may have closed the original, and freed the buffer.
+            }
+        } catch (IOException e) {
             LOG.error("Cannot reopen the current segment of the Raft log", e);
         }
     }
@@ -97,6 +115,14 @@ final class SegmentWriters {
     private static Object get(Field field, Object owner) {
         try {
             return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void set(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

@@ -10,6 +10,7 @@ import io.mortise.kernel.cluster.ratis.SegmentInspection.ValidPrefix;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
+import io.mortise.spi.testing.Await;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -28,6 +29,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 
 class SegmentWriterTest {
@@ -70,6 +73,22 @@ class SegmentWriterTest {
                     }
                     return result;
                 };
+        return proxy(handler);
+    }
+
+    /** Suspends the direct writes to a file. */
+    private StorageFile suspended(StorageFile file, CountDownLatch begun, CountDownLatch resumed) {
+        return proxy(
+                (_, method, arguments) -> {
+                    if (method.getName().equals("appendDirect")) {
+                        begun.countDown();
+                        resumed.await();
+                    }
+                    return method.invoke(file, arguments);
+                });
+    }
+
+    private StorageFile proxy(InvocationHandler handler) {
         return (StorageFile)
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(), new Class<?>[] {StorageFile.class}, handler);
@@ -128,5 +147,41 @@ class SegmentWriterTest {
         ValidPrefix valid = inspect();
         assertThat(valid.entries()).isOne();
         assertThat(directory.resolve(SEGMENT)).hasSize(valid.bytes().limit());
+    }
+
+    @Test
+    void aCloseDuringASlowWriteWaitsForIt() throws Exception {
+        var writing = new CountDownLatch(1);
+        var resumed = new CountDownLatch(1);
+        SegmentWriter writer = writer(file -> suspended(file, writing, resumed));
+        writer.write(entry(0, 100_000));
+        var flush =
+                new FutureTask<>(
+                        () -> {
+                            writer.flush();
+                            return true;
+                        });
+        var close =
+                new FutureTask<>(
+                        () -> {
+                            writer.close();
+                            return true;
+                        });
+        Thread.ofPlatform().start(flush);
+        writing.await();
+        Thread closing = Thread.ofPlatform().start(close);
+        try {
+            Await.until("the close waits", () -> closing.getState() == Thread.State.BLOCKED);
+        } finally {
+            resumed.countDown();
+        }
+        flush.get();
+        close.get();
+
+        ValidPrefix valid = inspect();
+        assertThat(valid.entries()).isOne();
+        assertThat(directory.resolve(SEGMENT)).hasSize(valid.bytes().limit());
+        assertThatThrownBy(() -> writer.write(entry(1, 1))).isInstanceOf(IOException.class);
+        assertThatThrownBy(writer::flush).isInstanceOf(IOException.class);
     }
 }

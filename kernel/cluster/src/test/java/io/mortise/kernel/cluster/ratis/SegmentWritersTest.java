@@ -4,6 +4,7 @@
 package io.mortise.kernel.cluster.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,16 +19,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 @Tag("system")
 class SegmentWritersTest {
+    private static TestMember singleVoter(Path directory) {
+        var member = new TestMember(directory, TestMember.threeMembers().subList(0, 1), 0, 500);
+        member.copiedUpTo = new GroupLog.Position(1, 0);
+        member.start();
+        Await.until("the election", () -> member.elected);
+        return member;
+    }
+
     @Test
     void ratisReadsAllSegmentsAfterARestart(@TempDir Path directory) throws Exception {
-        try (var member =
-                new TestMember(directory, TestMember.threeMembers().subList(0, 1), 0, 500)) {
-            member.copiedUpTo = new GroupLog.Position(1, 0);
-            member.start();
-            Await.until("the election", () -> member.elected);
+        try (var member = singleVoter(directory)) {
             List<String> texts = new ArrayList<>(List.of("a", "b".repeat(1_001)));
             texts.addAll(Collections.nCopies(5, "c".repeat(2_000_007))); // begins a second segment
             texts.add("d");
@@ -43,6 +52,33 @@ class SegmentWritersTest {
             member.start();
 
             Await.until("the same entries", () -> member.applied.equals(written));
+        }
+    }
+
+    @Test
+    void aCloseWaitsForASlowWriteLongerThanRatisDoes(@TempDir Path directory) throws Exception {
+        try (var member = singleVoter(directory);
+                var executor = Executors.newSingleThreadExecutor()) {
+            RatisGroupLog log = member.log();
+            log.propose("a".getBytes(UTF_8));
+            Await.until("the commit", () -> member.applied.contains("a"));
+            member.holdsForces = true;
+            log.propose("b".repeat(100_000).getBytes(UTF_8));
+            Await.until("the write", () -> member.isForceHeld);
+
+            Future<?> closed =
+                    executor.submit(
+                            () -> {
+                                log.close();
+                                return true;
+                            });
+
+            assertThatThrownBy(() -> closed.get(6, TimeUnit.SECONDS))
+                    .isInstanceOf(TimeoutException.class);
+            member.holdsForces = false;
+            closed.get();
+            member.start();
+            Await.until("both entries", () -> member.applied.equals(List.of("a", "b".repeat(20))));
         }
     }
 }

@@ -44,6 +44,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
     volatile String durableVote = "";
 
     volatile boolean holdsForces;
+    volatile boolean isForceHeld;
     volatile boolean refusesEntries;
     volatile boolean elected;
     volatile boolean ended;
@@ -194,6 +195,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
         @Override
         public boolean exists(String path) throws IOException {
             if (path.contains("log_inprogress_")) {
+                isForceHeld = holdsForces;
                 Await.until("the force may continue", () -> !holdsForces);
             }
             return super.exists(path);

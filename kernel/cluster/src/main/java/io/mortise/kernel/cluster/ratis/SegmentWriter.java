@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster.ratis;
 
+import io.mortise.kernel.cluster.ratis.SegmentInspection.ValidPrefix;
 import io.mortise.spi.runtime.StorageFile;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -41,7 +42,7 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
     private boolean closed;
 
     /**
-     * Continues a segment that ends with its header or last entry.
+     * Continues a segment after its last entry.
      *
      * @param path the location of {@code file}, which the superclass needs
      * @param file closed with this writer
@@ -52,8 +53,13 @@ final class SegmentWriter extends SegmentedRaftLogOutputStream {
         this.buffer = buffer;
         super(path, true, 0, 0, buffer);
         super.close(); // The superclass has opened a channel of its own.
-        end = file.size();
-        allocated = end;
+        // Ratis ignores a failure to remove its preallocated zeros, so the size may be larger.
+        ValidPrefix valid = SegmentInspection.validPrefix(file);
+        if (!valid.complete()) {
+            throw new IOException(path + " is damaged after " + valid.entries() + " entries");
+        }
+        end = valid.bytes().limit();
+        allocated = file.size();
     }
 
     @Override

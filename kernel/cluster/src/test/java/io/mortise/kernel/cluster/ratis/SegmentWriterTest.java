@@ -25,7 +25,9 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -53,6 +55,10 @@ class SegmentWriterTest {
 
     private SegmentWriter writer(UnaryOperator<StorageFile> wrapper) throws IOException {
         ratisWriter(SEGMENT).close();
+        return continued(wrapper);
+    }
+
+    private SegmentWriter continued(UnaryOperator<StorageFile> wrapper) throws IOException {
         return new SegmentWriter(
                 directory.resolve(SEGMENT).toFile(),
                 wrapper.apply(new DiskFileLayer(directory).open(SEGMENT, OpenMode.WRITE)),
@@ -147,6 +153,32 @@ class SegmentWriterTest {
         ValidPrefix valid = inspect();
         assertThat(valid.entries()).isOne();
         assertThat(directory.resolve(SEGMENT)).hasSize(valid.bytes().limit());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 100_000})
+    void zerosThatRatisHasLeftAreOverwritten(int size) throws IOException {
+        try (var ratis = ratisWriter(SEGMENT)) {
+            ratis.write(entry(0, 100));
+        }
+        Files.write(directory.resolve(SEGMENT), new byte[40_000], StandardOpenOption.APPEND);
+
+        try (var writer = continued(UnaryOperator.identity())) {
+            writer.write(entry(1, size));
+        }
+
+        ValidPrefix valid = inspect();
+        assertThat(valid.entries()).isEqualTo(2);
+        assertThat(directory.resolve(SEGMENT)).hasSize(valid.bytes().limit());
+    }
+
+    @Test
+    void aDamagedSegmentIsNotContinued() throws IOException {
+        ratisWriter(SEGMENT).close();
+        Files.write(directory.resolve(SEGMENT), new byte[] {0, 7}, StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> continued(UnaryOperator.identity()))
+                .hasMessageEndingWith("is damaged after 0 entries");
     }
 
     @Test

@@ -24,7 +24,11 @@ final class MemoryLog implements LogStorage {
     private static final int FIRST_BLOCK = 4 << 10;
     private static final int MAX_BLOCK_BYTES = 256 << 10;
 
-    /** A log with this many blocks gets larger ones, because freeing a block stops each thread. */
+    /**
+     * A log with this many blocks gets larger ones, because freeing a block stops each thread. They
+     * are not used for appends above {@link #MAX_BLOCK_BYTES}, which would leave half of them
+     * empty.
+     */
     private static final int MANY_BLOCKS = 32;
 
     private final MemoryEngine engine;
@@ -131,11 +135,13 @@ final class MemoryLog implements LogStorage {
         if (blockOpen && blocks.getLast().fits(length)) {
             return blocks.getLast();
         }
-        int capacity = Math.max(length, Math.min(nextCapacity, Math.max(FIRST_BLOCK, extentBytes)));
+        boolean grows = blocks.size() >= MANY_BLOCKS && length <= MAX_BLOCK_BYTES;
+        int maxCapacity = grows ? MAX_BLOCK_BYTES * 4 : MAX_BLOCK_BYTES;
+        int preferred = Math.min(nextCapacity, maxCapacity);
+        int capacity = Math.max(length, Math.min(preferred, Math.max(FIRST_BLOCK, extentBytes)));
         engine.take(this, capacity);
         var block = new MemoryBlock(budget, capacity, endOffset);
-        int maxCapacity = blocks.size() < MANY_BLOCKS ? MAX_BLOCK_BYTES : MAX_BLOCK_BYTES * 4;
-        nextCapacity = Math.min(maxCapacity, nextCapacity * 2);
+        nextCapacity = Math.min(maxCapacity, preferred * 2);
         blocks.add(block);
         blockOpen = true;
         return block;

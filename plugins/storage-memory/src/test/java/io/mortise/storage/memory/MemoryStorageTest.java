@@ -21,6 +21,8 @@ import io.mortise.spi.testing.TestStorageContext;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -116,6 +118,19 @@ class MemoryStorageTest extends LogStorageSuite {
             assertThat(TestBatches.bytes(lent)).hasSize(100_061);
             lent.close();
             assertThat(metrics.count("mortise_storage_memory_dropped_bytes_total")).isPositive();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16_000, 250_000, 360_000, 530_000})
+    void batchesFillMostOfTheirBlocks(int size) throws IOException {
+        try (var limited = new MemoryEngine(64_000_000, false, new TestMetrics())) {
+            LogStorage log = limited.openLog(logId(1), EPOCH, LogConfig.of(level()));
+            int count = 58_000_000 / size;
+            for (int i = 0; i < count; i++) {
+                TestBatches.append(log, EPOCH, 1, size, i);
+            }
+            assertThat(log.endOffset()).isEqualTo(count);
         }
     }
 

@@ -8,8 +8,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Implemented by a {@link StorageEngine} that refuses batches for their size or for lack of room
- * other than {@link DiskSpace}. A cluster acknowledges a batch before the engines receive it, so it
- * must learn of a refusal earlier. A single node does not call these methods.
+ * other than {@link DiskSpace}. A batch may be acknowledged before the engine receives it, so the
+ * kernel must learn of a refusal earlier. A single node of 0.8.0 or earlier does not call these
+ * methods.
  *
  * <p>If an engine nevertheless fails to write a partition on several nodes, the cluster takes that
  * partition out of service and keeps its batches in the Raft log.
@@ -17,9 +18,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface AppendLimits {
     /**
-     * Called once on each member of a cluster, before the first log is opened. From then on the
-     * kernel enforces the limits, and {@link LogStorage#append} must accept every batch. Another
-     * node may have admitted it, so the limits can be exceeded by the appends of about a second.
+     * Called once, before the first log is opened. From then on the kernel enforces the limits, and
+     * {@link LogStorage#append} must accept every batch. In a cluster, another node may have
+     * admitted it, so the limits can be exceeded by the appends of about a second.
      */
     void enforceBeforeAppend();
 

@@ -69,7 +69,7 @@ public final class EngineWriter implements Runnable {
     private final boolean replicated;
     private final @Nullable Replication replication;
 
-    /** The limits that a member of a cluster checks before an append, or null. */
+    /** The limits that are checked before an append, or null. */
     private final @Nullable AppendLimits limits;
 
     private final long unwrittenBound;
@@ -128,7 +128,7 @@ public final class EngineWriter implements Runnable {
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.replicated = context.isReplicated();
         this.replication = context.replication();
-        this.limits = replicated ? PluginEngine.ability(engine, AppendLimits.class) : null;
+        this.limits = PluginEngine.ability(engine, AppendLimits.class);
         if (limits != null) {
             limits.enforceBeforeAppend();
         }
@@ -205,14 +205,14 @@ public final class EngineWriter implements Runnable {
 
     /** Returns why this engine, on this or another member, refuses batches, or null. */
     @Nullable String refusal(int bytes) {
-        if (limits == null || replication == null) {
+        if (limits == null) {
             return null;
         }
         String own = limits.refusal(bytes, unwrittenBytes.get());
-        return own != null ? own : replication.fullEngine(engineName);
+        return own != null || replication == null ? own : replication.fullEngine(engineName);
     }
 
-    /** Returns why the engine of a cluster's member refuses all batches, or null. */
+    /** Returns why the engine refuses all batches, or null. */
     public @Nullable String fullEngine() {
         return limits == null ? null : limits.refusal(1, unwrittenBytes.get());
     }

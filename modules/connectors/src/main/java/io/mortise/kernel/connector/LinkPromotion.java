@@ -363,6 +363,9 @@ final class LinkPromotion {
             if (missed != null) {
                 notes.add("partition %s-%d: %s".formatted(local.name(), i, missed.describe()));
             }
+            if (SourceTombstones.isInDoubt(stored, partition)) {
+                notes.add("partition %s-%d: %s".formatted(local.name(), i, SourceTombstones.DOUBT));
+            }
         }
         if (remote != null && lack(local, remote) != null) {
             throw new RefusedException(

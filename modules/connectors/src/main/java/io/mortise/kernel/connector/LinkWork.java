@@ -51,6 +51,7 @@ final class LinkWork implements TaskThread.Work {
     private final LinkGroups groups;
     private final Registration registration;
     private final Links links;
+    private final SourceTombstones tombstones = new SourceTombstones();
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
     private volatile Map<String, LinkedLog> logs = Map.of();
@@ -111,6 +112,10 @@ final class LinkWork implements TaskThread.Work {
         }
     }
 
+    private long wallMillis() {
+        return context.plugin().clock().wallMillis();
+    }
+
     private long nanoTime() {
         return context.plugin().clock().nanoTime();
     }
@@ -134,10 +139,12 @@ final class LinkWork implements TaskThread.Work {
     /** Follows the source's topics, and lets the task read each partition from the log's end. */
     private void refresh() throws Exception {
         thread.call(promoted()::settle);
+        long beforeMillis = wallMillis();
         List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
         List<String> warnings = new ArrayList<>();
         Map<String, LinkedLog> resumed = new HashMap<>();
-        for (LinkTopics.Pair pair : thread.call(() -> follow(remotes, warnings))) {
+        List<LinkTopics.Pair> pairs = thread.call(() -> follow(remotes, warnings));
+        for (LinkTopics.Pair pair : pairs) {
             for (int i = 0; i < pair.remote().partitions().size(); i++) {
                 LinkedLog log = resume(pair, i, warnings);
                 if (log != null) {
@@ -149,6 +156,7 @@ final class LinkWork implements TaskThread.Work {
         topicWarnings = warnings;
         thread.call(
                 () -> {
+                    store().write(tombstones.refresh(pairs, resumed, store().all(), beforeMillis));
                     task.assign(resumed.values().stream().map(LinkedLog::cursor).toList());
                     return true;
                 });
@@ -236,6 +244,7 @@ final class LinkWork implements TaskThread.Work {
                                 promoted().warnings(),
                                 thread.call(task::warnings),
                                 topicWarnings,
+                                tombstones.warnings(),
                                 groups.warnings())
                         .flatMap(List::stream)
                         .toList());
@@ -255,6 +264,8 @@ final class LinkWork implements TaskThread.Work {
         for (Span span : spans) {
             if (span.remoteEnd() < 0) {
                 log(span).noteMissed(span.next().offset(), changes);
+            } else {
+                tombstones.check(log(span), span, wallMillis(), changes);
             }
             log(span).setCheckpoint(span.next().checkpoint(), changes);
         }

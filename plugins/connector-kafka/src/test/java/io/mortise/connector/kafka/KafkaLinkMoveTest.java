@@ -360,6 +360,55 @@ class KafkaLinkMoveTest extends LinkFixture {
     }
 
     @Test
+    void aTombstoneThatExpiresDuringAnOutageIsReported() throws Exception {
+        create(
+                "t.table",
+                1,
+                Map.of(
+                        "cleanup.policy", "compact",
+                        "delete.retention.ms", "1",
+                        "segment.ms", "100",
+                        "min.cleanable.dirty.ratio", "0"));
+        create("t.retained", 1, Map.of("cleanup.policy", "compact"));
+        create("t.gapless", 1, Map.of("cleanup.policy", "compact", "delete.retention.ms", "1"));
+        try (var producer = producer(kafka.bootstrap(), Map.of())) {
+            List<String> topics = List.of("t.table", "t.retained", "t.gapless");
+            try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+                link(broker, "t[.].*", "");
+                for (String topic : topics) {
+                    producer.send(new ProducerRecord<>(topic, "deleted", "old")).get();
+                    awaitEqual(broker, topic);
+                }
+            }
+            long stoppedNanos = System.nanoTime();
+            producer.send(new ProducerRecord<>("t.table", "deleted", null)).get();
+            writeTransactions("t.retained");
+            write("t.gapless", 3);
+            ConnectorBroker.await(
+                    () -> {
+                        write("t.table", 1);
+                        return KafkaContent.of(kafka.bootstrap(), "t.table").stream()
+                                .noneMatch(it -> it.contains("deleted"));
+                    },
+                    () -> "Kafka does not remove the tombstone");
+            // Shorter outages are not reported.
+            Thread.sleep(Duration.ofSeconds(30).minusNanos(System.nanoTime() - stoppedNanos));
+        }
+
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            awaitWarning(broker, "partition t.table-0: the link was behind for longer");
+            assertThat(verify(broker, "t.table").path("state").asText()).isEqualTo("DIFFERENT");
+            broker.request("POST", "/connectors/old/restart", null);
+            broker.awaitState("old", "RUNNING");
+
+            assertThat(complete(broker, "promote", "{}").path("notes"))
+                    .singleElement()
+                    .asString()
+                    .contains("t.table-0", "may have missed tombstones");
+        }
+    }
+
+    @Test
     void aReturnThatWouldLoseRecordsNeedsForce() throws Exception {
         Map<String, String> compacted =
                 Map.of(

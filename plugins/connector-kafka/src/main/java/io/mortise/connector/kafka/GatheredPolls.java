@@ -30,18 +30,26 @@ final class GatheredPolls {
     private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records =
             new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> nextOffsets = new HashMap<>();
+    private final int enoughRecords;
+    private int count;
     private long bytes;
+
+    /** Creates an empty result, to which no poll is added once it has so many records. */
+    GatheredPolls(int enoughRecords) {
+        this.enoughRecords = enoughRecords;
+    }
 
     /** Polls until nothing more has arrived. What it has gathered stays valid if it fails. */
     void gather(KafkaConsumer<byte[], byte[]> consumer, Duration wait) {
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
-        while (add(polled) && bytes < MAX_BYTES) {
+        while (add(polled) && bytes < MAX_BYTES && count < enoughRecords) {
             polled = consumer.poll(Duration.ZERO);
         }
     }
 
     /** Returns false if the poll was empty. */
     private boolean add(ConsumerRecords<byte[], byte[]> polled) {
+        count += polled.count();
         nextOffsets.putAll(polled.nextOffsets());
         for (TopicPartition partition : polled.partitions()) {
             records.computeIfAbsent(partition, _ -> new ArrayList<>())

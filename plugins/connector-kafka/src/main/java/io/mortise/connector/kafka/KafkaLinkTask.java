@@ -224,7 +224,7 @@ final class KafkaLinkTask implements LinkTask {
 
     /** The consumer has moved past the gathered records, also if a later poll has failed. */
     private void pollInto(List<SourceRecord> records) {
-        var polls = new GatheredPolls();
+        var polls = new GatheredPolls(Integer.MAX_VALUE);
         try {
             polls.gather(consumer, WAIT);
         } finally {

@@ -46,6 +46,7 @@ import java.util.regex.Pattern;
 /** Reads this task's share of the remote partitions, each from its committed position. */
 final class KafkaSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSourceTask.class);
+    private static final int BATCH_RECORDS = 2_000;
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -71,6 +72,9 @@ final class KafkaSourceTask implements SourceTask {
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private long looked;
+
+    /** Polls are joined up to this many records, unless the user has chosen their size. */
+    private int enoughRecords;
 
     /**
      * The next offset to read from a partition, stored as "OFFSET TOPIC-ID LEADER-EPOCH".
@@ -138,7 +142,9 @@ final class KafkaSourceTask implements SourceTask {
     private void connect(boolean atTheirEnd) throws Exception {
         Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
         config.putIfAbsent("isolation.level", "read_committed");
-        config.putIfAbsent("max.poll.records", 2_000);
+        boolean configured =
+                config.putIfAbsent("max.poll.records", GatheredPolls.POLL_RECORDS) != null;
+        enoughRecords = configured ? 1 : BATCH_RECORDS;
         config.putIfAbsent("default.api.timeout.ms", TIMEOUT_MILLIS);
         config.putIfAbsent("allow.auto.create.topics", false);
         config.put("enable.auto.commit", false);
@@ -244,6 +250,7 @@ final class KafkaSourceTask implements SourceTask {
 
     @Override
     public List<SourceRecord> poll() throws Exception {
+        List<SourceRecord> records = new ArrayList<>();
         try {
             if (fetchLimit.isDue() && fetchLimit.adjust(receivedBytes(), completedFetches())) {
                 LOG.info(
@@ -255,7 +262,6 @@ final class KafkaSourceTask implements SourceTask {
             } else if (context.plugin().clock().nanoTime() - looked >= LOOK_NANOS) {
                 discoverPartitions(false);
             }
-            List<SourceRecord> records = new ArrayList<>();
             if (!found.isEmpty()) {
                 return records; // commit these positions before any later record
             }
@@ -263,15 +269,10 @@ final class KafkaSourceTask implements SourceTask {
                 TimeUnit.MILLISECONDS.sleep(WAIT.toMillis());
                 return records;
             }
-            long began = context.plugin().clock().nanoTime();
-            ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
-            fetchLimit.polled(context.plugin().clock().nanoTime() - began);
-            polled.partitions().forEach(it -> select(it, polled.records(it), records));
-            return records;
+            pollInto(records);
         } catch (LogTruncationException truncated) {
             truncated.partitions().forEach(it -> rewind(it, truncated.divergentOffsets().get(it)));
             looked -= LOOK_NANOS; // the topic may also have been created again
-            return List.of();
         } catch (OffsetOutOfRangeException deleted) {
             LOG.warn(
                     "Connector {}: unread records were deleted in the remote cluster "
@@ -280,10 +281,22 @@ final class KafkaSourceTask implements SourceTask {
                     deleted.offsetOutOfRangePartitions());
             deleted.partitions().forEach(next::remove);
             looked -= LOOK_NANOS; // the next poll looks up their start offsets and topic ids
-
-            return List.of();
         } catch (Exception e) {
             throw Cluster.explain(e);
+        }
+        return records;
+    }
+
+    /** The consumer has moved past the gathered records, also if a later poll has failed. */
+    private void pollInto(List<SourceRecord> records) {
+        var polls = new GatheredPolls(enoughRecords);
+        long began = context.plugin().clock().nanoTime();
+        try {
+            polls.gather(consumer, WAIT);
+            fetchLimit.polled(context.plugin().clock().nanoTime() - began);
+        } finally {
+            ConsumerRecords<byte[], byte[]> polled = polls.result();
+            polled.partitions().forEach(it -> select(it, polled.records(it), records));
         }
     }
 

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 import io.mortise.spi.testing.connector.SourceHarness;
 
@@ -21,9 +22,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 @Tag("system")
 class KafkaSourceTest extends SourceConnectorTck {
@@ -103,6 +106,43 @@ class KafkaSourceTest extends SourceConnectorTck {
             assertThat(harness.records())
                     .extracting(it -> new String(it.value(), UTF_8))
                     .containsExactly("a", "b", "c", "d", "e");
+        }
+    }
+
+    @Test
+    void aPollOfHighlyCompressedRecordsIsLimitedByTheirSize() throws Exception {
+        String value = "nothing to report ".repeat(5_000);
+        Map<String, Object> config =
+                Map.of(
+                        "bootstrap.servers",
+                        kafka.bootstrap(),
+                        "compression.type",
+                        "zstd",
+                        "batch.size",
+                        500_000);
+        try (Admin admin = Admin.create(config);
+                var own =
+                        new KafkaProducer<>(
+                                config, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("large", 1, (short) 1))).all().get();
+            for (int i = 0; i < 400; i++) {
+                own.send(new ProducerRecord<>("large", Integer.toString(i), value));
+            }
+        }
+        var settings = Map.of("bootstrap.servers", kafka.bootstrap(), "source.topics", "large");
+        try (var harness = new SourceHarness(new KafkaSource(), "large", settings);
+                var run = harness.task()) {
+            run.start();
+            List<SourceRecord> all = new ArrayList<>();
+            while (all.size() < 400) {
+                List<SourceRecord> polled = run.poll();
+                assertThat(polled.size()).isLessThanOrEqualTo(150);
+                all.addAll(polled);
+            }
+
+            assertThat(all)
+                    .extracting(it -> Integer.valueOf(new String(it.key(), UTF_8)))
+                    .isEqualTo(IntStream.range(0, 400).boxed().toList());
         }
     }
 

@@ -34,7 +34,7 @@ export async function anOpenTransaction() {
   await see("till-7 (127.0.0.1)", row("ledger"));
   await accessible();
   await open("overview");
-  await see(/old-transaction: .* in topic 'ledger'/);
+  await see(/a transaction has been open .* in topic 'ledger'/, row("old-transaction"));
   await see("degraded");
   await follow("Disks and alarms");
   await see("old-transaction", row("ledger"));

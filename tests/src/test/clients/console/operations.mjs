@@ -36,7 +36,7 @@ export async function anOpenTransaction() {
   await open("overview");
   await see(/a transaction has been open .* in topic 'ledger'/, row("old-transaction"));
   await see("degraded");
-  await follow("Disks and alarms");
+  await open("storage");
   await see("old-transaction", row("ledger"));
   await see("in service");
   await screenshot("storage");

@@ -132,8 +132,18 @@ class JournalGroupFaultsTest extends JournalFixture {
 
         corrupt(damaged);
 
-        assertThat(cluster.run("remote sync --skip-lost --dry-run"))
-                .startsWith("0 records would be lost");
+        // The leader answers until the active node has reconnected to the restarted follower.
+        Await.until(
+                "a read from the damaged node",
+                () -> {
+                    assertThat(cluster.run("remote sync --skip-lost --dry-run"))
+                            .startsWith("0 records would be lost");
+                    return first.nodes
+                            .status(damaged)
+                            .path("warnings")
+                            .toString()
+                            .contains("damage");
+                });
         assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
         first.nodes.start(absent);
         Await.until(

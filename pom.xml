@@ -127,6 +127,8 @@
         <google-common-protos.version>2.63.1</google-common-protos.version>
         <json-schema-validator.version>2.0.8</json-schema-validator.version>
         <postgresql.version>42.7.14</postgresql.version>
+        <!-- What the PostgreSQL driver is built against. -->
+        <checker-qual.version>3.55.1</checker-qual.version>
         <mongodb.version>5.14.0</mongodb.version>
         <jedis.version>8.0.2</jedis.version>
         <iceberg.version>1.12.0</iceberg.version>

@@ -60,6 +60,12 @@
             <artifactId>postgresql</artifactId>
         </dependency>
         <dependency>
+            <!-- Error Prone reads the annotations of the driver's package. -->
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+            <version>${checker-qual.version}</version>
+        </dependency>
+        <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-testing</artifactId>
             <scope>test</scope>

@@ -81,11 +81,11 @@ class AuditTest {
     void aChangeThatCallsItselfAPreviewIsRecorded() throws Exception {
         String mallory = it.user("mallory", "operator");
         it.call(200, mallory, "POST /topics", "{'name': 'ledger'}");
-        it.call(200, mallory, "DELETE /topics/ledger", "{'preview': true}");
-        assertThat(events("mallory"))
-                .last()
-                .asString()
-                .startsWith("http DELETE /api/v1/topics/ledger 200");
+        it.call(400, mallory, "DELETE /topics/ledger", "{'preview': true}");
+        it.call(200, mallory, "GET /topics/ledger");
+        // This route ignores its body and makes the change.
+        it.call(200, mallory, "POST /logout", "{'preview': true}");
+        assertThat(events("mallory")).last().asString().startsWith("http POST /api/v1/logout 200");
     }
 
     @Test

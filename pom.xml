@@ -8,7 +8,7 @@
 
     <groupId>io.mortise</groupId>
     <artifactId>mortise</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.10.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Mortise</name>
     <description>A message broker made of plugins: one log, every protocol.</description>
@@ -92,7 +92,7 @@
         <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
         <!-- The version above, as plugins outside this tree need it: theirs differs. -->
-        <mortise.version>0.9.0-SNAPSHOT</mortise.version>
+        <mortise.version>0.10.0-SNAPSHOT</mortise.version>
         <mortise.root>${maven.multiModuleProjectDirectory}</mortise.root>
 
         <!-- Libraries that are shipped. -->

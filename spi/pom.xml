@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.9.0-SNAPSHOT</version>
+        <version>0.10.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -19,8 +19,8 @@
 
     <properties>
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
-        <spi.baseline>0.8.0</spi.baseline>
-        <spi.baseline.stable>0.8.0</spi.baseline.stable>
+        <spi.baseline>0.9.0</spi.baseline>
+        <spi.baseline.stable>0.9.0</spi.baseline.stable>
         <spi.unstable>io.mortise.spi.(admin|tiered|trace)</spi.unstable>
     </properties>
 

@@ -4,7 +4,7 @@
 # A cluster of three nodes on one machine. See docs/administration/installing.md.
 name: mortise
 
-x-image: &image ${MORTISE_IMAGE:-mortise:0.9.0-SNAPSHOT}
+x-image: &image ${MORTISE_IMAGE:-mortise:0.10.0-SNAPSHOT}
 
 x-node: &node
   image: *image

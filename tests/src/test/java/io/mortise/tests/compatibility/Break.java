@@ -5,7 +5,7 @@ package io.mortise.tests.compatibility;
 /**
  * An incompatible change.
  *
- * @param subject the name by which {@link Corrections} refers to it
+ * @param subject the command, setting, route, metric or SPI member that has changed
  */
 record Break(String subject, String change) {
     @Override

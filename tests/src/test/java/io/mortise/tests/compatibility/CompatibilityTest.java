@@ -33,7 +33,7 @@ final class CompatibilityTest {
     }
 
     @Test
-    void onlyDocumentedCorrectionsBreakTheLastRelease(@TempDir Path folder) throws Exception {
+    void nothingBreaksTheLastRelease(@TempDir Path folder) throws Exception {
         String release = lastRelease();
         Path baseline = BASELINES.resolve(release);
         Map<String, Inventory> inventories = scan(folder);
@@ -62,10 +62,7 @@ final class CompatibilityTest {
                                             Files.readString(baseline.resolve(entry.getKey())))));
         }
 
-        Corrections corrections =
-                Corrections.parse(Files.readString(baseline.resolve("corrections.txt")));
-        String page = Files.readString(ROOT.resolve("docs/administration/upgrading.md"));
-        assertThat(corrections.problems(breaks, page, release))
+        assertThat(breaks)
                 .as("incompatible changes since %s; see Compatibility in CONTRIBUTING.md", release)
                 .isEmpty();
     }
@@ -101,11 +98,5 @@ final class CompatibilityTest {
             Files.writeString(baseline.resolve(entry.getKey()), entry.getValue().toString());
         }
         new YAMLMapper().writeValue(baseline.resolve("openapi.yaml").toFile(), openApi());
-        Files.writeString(
-                baseline.resolve("corrections.txt"),
-                """
-                # Incompatible changes that correct a wrong result of this release, one on each line:
-                # SUBJECT AS CompatibilityTest PRINTS IT | FIRST WORDS OF ITS ROW ON THE UPGRADING PAGE
-                """);
     }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import java.io.IOException;
 import java.util.List;
 
-/** Changes commands, settings and metrics, and checks the reported breaks and their exceptions. */
+/** Changes commands, settings and metrics, and checks the reported breaks. */
 final class PlantedBreakTest {
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -133,38 +133,6 @@ final class PlantedBreakTest {
         assertThat(changed.breaksSince(MetricScanner.scan(scrape, manual, List.of(source))))
                 .map(Break::subject)
                 .contains(subject);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "a | The limit, 0",
-        "'', 1",
-        "a, 1",
-        "a | The, 1",
-        "a | Missing, 1",
-        "a | No correction, 1",
-        "a | An older, 1",
-        "b | The limit, 2"
-    })
-    void anExceptionNeedsItsBreakAndItsRow(String exception, int problems) {
-        String page =
-                """
-                ## From 2.0.0
-                | Correction | What to do |
-                | The limit applies | raise it |
-                | The order is kept | nothing |
-
-                | Change | What to do |
-                | No correction | nothing |
-                ## From 1.0.0
-                | Correction | What to do |
-                | An older one | nothing |
-                """;
-
-        assertThat(
-                        Corrections.parse(exception)
-                                .problems(List.of(new Break("a", "removed")), page, "2.0.0"))
-                .hasSize(problems);
     }
 
     private void assertBreaks(String... subjects) {

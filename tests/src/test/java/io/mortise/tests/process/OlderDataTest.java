@@ -53,6 +53,7 @@ class OlderDataTest {
     private static final Set<String> BEFORE_0_6 = Set.of("0.4.0.zip", "0.5.0.zip");
     private static final Set<String> BEFORE_0_7 = Set.of("0.4.0.zip", "0.5.0.zip", "0.6.0.zip");
     private static final String BEFORE_0_8 = "0.7.0.zip";
+    private static final Set<String> BEFORE_0_9 = Set.of("0.7.0.zip", "0.8.0.zip");
 
     /**
      * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
@@ -257,6 +258,14 @@ class OlderDataTest {
             if (!release.equals(BEFORE_0_8)) {
                 features.addAll(List.of(new KeptKeyedQuery(broker), new KeptSubscription(broker)));
             }
+            if (!BEFORE_0_9.contains(release)) {
+                features.addAll(
+                        List.of(
+                                new KeptMovedTopic(broker),
+                                new KeptLink(broker),
+                                new KeptDriver(broker),
+                                new KeptQueueAttributes(broker)));
+            }
             features.add(new KeptTieredTopic(broker));
         }
         features.add(new KeptDelays(broker));
@@ -275,7 +284,11 @@ class OlderDataTest {
     private Path fill() throws Exception {
         Path zip = directory.resolve("data.zip");
         Path folder = directory.resolve("first");
-        String config = CONFIG + KeptTieredTopic.config(folder) + QUICK_RETENTION;
+        String config =
+                CONFIG
+                        + "  protocol-amqp: {artemisQueues: true}\n"
+                        + KeptTieredTopic.config(folder)
+                        + QUICK_RETENTION;
         Files.createDirectories(KeptTieredTopic.store(folder));
         try (BrokerProcess first = new BrokerProcess(folder, config)) {
             first.start();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class UpgradeNotes {
     /** The data of this version is of 0.7.0. Earlier notes are not divided. */
     private static final int FIRST_DIVIDED_VERSION = 4;
 
-    /** The page for the data of each format version, up to the last release's. */
+    /** The page for the data of each format version, up to that of 0.8.0. */
     static final Map<Integer, String> PAGES = Map.of(4, "upgrading-from-0.7.md", 5, "upgrading.md");
 
     /**
@@ -155,8 +156,10 @@ final class UpgradeNotes {
         List<String> lines = new ArrayList<>();
         lines.add(
                 data
-                        + " is of an earlier release. Read these notes in the manual, below"
-                        + " docs/administration:");
+                        + " is of an earlier release. Read the upgrade steps in CHANGELOG.md"
+                        + (version > Collections.max(PAGES.keySet())
+                                ? "."
+                                : ", and these notes in the manual, below docs/administration:"));
         if (version == 1) {
             lines.add("  upgrading-from-first-releases.md: if the data is of 0.4.0 or earlier");
         }

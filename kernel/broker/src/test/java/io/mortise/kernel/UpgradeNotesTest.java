@@ -5,8 +5,6 @@ package io.mortise.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.directory.DataDirectory;
-
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
@@ -28,6 +26,5 @@ final class UpgradeNotesTest {
                     .map(UpgradeNotes.Note::heading)
                     .containsExactlyElementsOf(headings);
         }
-        assertThat(UpgradeNotes.PAGES).containsKey(DataDirectory.FORMAT_VERSION - 1);
     }
 }

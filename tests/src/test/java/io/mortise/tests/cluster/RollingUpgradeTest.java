@@ -36,9 +36,9 @@ import java.util.stream.IntStream;
 @Tag("deep")
 @Tag("no-rerun")
 class RollingUpgradeTest {
-    private static final String PREVIOUS_COMMIT = "825918c28";
-    private static final String PREVIOUS_VERSION = "0.8.0-SNAPSHOT";
-    private static final FeatureLevel PREVIOUS_LEVEL = FeatureLevel.of(16);
+    private static final String PREVIOUS_COMMIT = "48c7d5b3c";
+    private static final String PREVIOUS_VERSION = "0.9.0-SNAPSHOT";
+    private static final FeatureLevel PREVIOUS_LEVEL = FeatureLevel.of(22);
 
     /** False while this build has the formats of the previous release, which can then return. */
     private static final boolean RAISES_FORMAT =

@@ -123,6 +123,7 @@ class OlderDataTest {
 
             assertThat(notes)
                     .contains(
+                            "CHANGELOG.md",
                             "upgrading.md#all-brokers-in-090",
                             "#sql-in-090",
                             "#rocketmq-in-090",

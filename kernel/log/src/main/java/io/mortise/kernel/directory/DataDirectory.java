@@ -32,7 +32,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
      * new kind of record raises it, so that earlier releases refuse the data. Releases up to 0.5.0
      * wrote 1.
      */
-    public static final int FORMAT_VERSION = 6;
+    public static final int FORMAT_VERSION = 7;
 
     /**
      * The version of a log directory, and of a member's data directory until its cluster raises the

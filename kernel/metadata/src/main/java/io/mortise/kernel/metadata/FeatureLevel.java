@@ -98,7 +98,10 @@ public enum FeatureLevel {
     CONNECTOR_NODES(21, 6),
 
     /** A topic may have the config {@code link.owner}, and then only that link appends to it. */
-    LINKS(22, 6);
+    LINKS(22, 6),
+
+    /** The metadata has what users.yaml last supplied. */
+    SAFE_DEFAULTS(23, 7);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

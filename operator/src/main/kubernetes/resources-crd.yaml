@@ -53,7 +53,7 @@ spec:
                   description: Deletes what the spec omits, within its tenant, prefix and sections.
                   type: boolean
                 deleteData:
-                  description: Lets prune also delete what holds messages.
+                  description: Allows a lower retention or limit where messages are stored, and lets prune delete what holds messages.
                   type: boolean
                 requiredRuleFields:
                   description: >-

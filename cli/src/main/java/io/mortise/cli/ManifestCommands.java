@@ -83,7 +83,9 @@ final class ManifestCommands {
 
         @Option(
                 names = "--delete-data",
-                description = "With --prune: deletes topics and queues too, with their messages.")
+                description =
+                        "Allows a lower retention or limit where messages are stored. With --prune,"
+                                + " also deletes topics and queues.")
         private boolean deleteData;
 
         @Override
@@ -92,11 +94,7 @@ final class ManifestCommands {
         }
 
         final Plan plan(ControlClient broker) {
-            if (deleteData && !prune) {
-                throw CommandFailure.misused("--delete-data needs --prune");
-            }
-            Pruning pruning =
-                    deleteData ? Pruning.DELETE_DATA : prune ? Pruning.KEEP_DATA : Pruning.NONE;
+            var pruning = new Pruning(prune, deleteData);
             try {
                 Manifest files = ManifestFiles.read(paths);
                 String tenant = broker.tenant();
@@ -107,8 +105,12 @@ final class ManifestCommands {
                 return Plan.of(
                         manifest, broker.api(), ManifestFiles.secrets(environment()), pruning);
             } catch (InvalidManifestException invalid) {
-                throw CommandFailure.misused("nothing was changed:\n" + invalid.getMessage());
+                throw refusal(invalid);
             }
+        }
+
+        static CommandFailure refusal(InvalidManifestException invalid) {
+            return CommandFailure.misused("nothing was changed:\n" + invalid.getMessage());
         }
 
         final void print(Change change) {
@@ -155,14 +157,6 @@ final class ManifestCommands {
                     "Makes the broker match manifests. They are checked whole before anything"
                             + " changes.")
     static final class ApplyCommand extends PlanCommand {
-        /** A forgotten login must not change or prune another broker than the intended one. */
-        @Override
-        void urlIgnored(String text) {
-            throw CommandFailure.misused(
-                    "MORTISE_URL needs a login: set MORTISE_LOGIN or MORTISE_TOKEN, or give --data"
-                            + " for the local broker");
-        }
-
         @Override
         void run(ControlClient broker) {
             Plan plan = plan(broker);
@@ -174,7 +168,11 @@ final class ManifestCommands {
                                         : count
                                                 + (count == 1 ? " change" : " changes")
                                                 + " applied");
+                printWarnings(plan);
+            } catch (InvalidManifestException invalid) {
+                throw refusal(invalid);
             } catch (ApplyException stopped) {
+                printWarnings(plan);
                 throw CommandFailure.refused(
                         "%s\n%d of %d changes were applied; %srepeat the command for the rest"
                                 .formatted(
@@ -182,8 +180,6 @@ final class ManifestCommands {
                                         stopped.applied().size(),
                                         plan.changes().size(),
                                         stopped.isTemporary() ? "" : "remove the cause and "));
-            } finally {
-                printWarnings(plan);
             }
         }
     }

@@ -6,6 +6,8 @@ package io.mortise.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.manifest.PolicyChange;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -17,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** The {@code exchange set-policy} command, which creates a policy or changes it in place. */
 @Command(
@@ -25,19 +26,6 @@ import java.util.stream.Stream;
         description = "Creates a policy, or changes the given parts of one in place.",
         footer = {"", "  mortise exchange set-policy limits --set max-length=50000"})
 final class SetPolicyCommand extends BrokerCommand {
-    /** The keys by which queues lose the messages that they hold. */
-    private static final List<String> LIMITS =
-            List.of(
-                    "max-length",
-                    "max-length-bytes",
-                    "message-ttl",
-                    "expires",
-                    "max-age",
-                    "delivery-limit");
-
-    /** The keys that keep the messages beyond a limit. */
-    private static final List<String> SAFEGUARDS = List.of("overflow", "dead-letter-exchange");
-
     @Parameters(paramLabel = "NAME")
     private String name = "";
 
@@ -104,49 +92,17 @@ final class SetPolicyCommand extends BrokerCommand {
         ObjectNode definition = after.withObjectProperty("definition");
         definition.remove(removed);
         TypedValues.putAll(settings, definition);
-        List<String> stricter =
-                new ArrayList<>(
-                        LIMITS.stream().filter(it -> mayDiscard(it, before, after)).toList());
-        for (String key : SAFEGUARDS) {
-            JsonNode old = before.path("definition").path(key);
-            if (!old.isMissingNode() && !old.equals(definition.path(key))) {
-                stricter.add("the change of " + key);
-            }
-        }
-        if (!before.isEmpty() && !sameQueues(before, after)) {
-            others.forEach(
-                    (other, policy) -> {
-                        if (LIMITS.stream().anyMatch(policy.path("definition")::has)) {
-                            stricter.add("the limits of policy '" + Printable.line(other) + "'");
-                        }
-                    });
-        }
+        List<String> stricter = new PolicyChange(before, after).risks(others.values());
         if (!stricter.isEmpty() && !force) {
             throw CommandFailure.refused(
                     "with %s, the matching queues can lose messages that they hold now; see 'mortise queue list', and add --force to accept that"
-                            .formatted(String.join(" and ", stricter)));
+                            .formatted(Printable.line(String.join(" and ", stricter))));
         }
         boolean changed = broker.send("PUT", path, after).path("changed").asBoolean();
         out().println(
                         "policy '"
                                 + Printable.line(name)
                                 + (changed ? "' is set" : "' is unchanged"));
-    }
-
-    /** Returns true unless a limit is absent, or applies to the same queues and is not lower. */
-    private static boolean mayDiscard(String key, JsonNode before, JsonNode after) {
-        JsonNode old = before.path("definition").path(key);
-        JsonNode next = after.path("definition").path(key);
-        boolean notLower =
-                old.isNumber() && next.isNumber()
-                        ? next.asLong() >= old.asLong()
-                        : old.equals(next);
-        return !next.isMissingNode() && !(sameQueues(before, after) && notLower);
-    }
-
-    private static boolean sameQueues(JsonNode before, JsonNode after) {
-        return Stream.of("pattern", "applyTo", "priority")
-                .allMatch(it -> before.path(it).asText().equals(after.path(it).asText()));
     }
 
     private static Map<String, ObjectNode> policies(ControlClient broker, String path) {

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  */
 public final class Plan {
     private final List<Step> steps = new ArrayList<>();
+    private final List<Problem> forbiddenLosses = new ArrayList<>();
     private final Set<String> warnings = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private Plan() {}
@@ -39,7 +40,7 @@ public final class Plan {
         Caller caller = Caller.of(api);
         Map<String, List<Document>> tenants = manifest.byTenant(caller.tenant());
         List<Problem> problems = duplicates(tenants);
-        if (pruning != Pruning.NONE) {
+        if (pruning.prunes()) {
             problems.addAll(manifest.pruningProblems());
         }
         var plan = new Plan();
@@ -57,6 +58,7 @@ public final class Plan {
                                     pruning);
                     planTenant(planner, documents);
                     problems.addAll(planner.problems());
+                    plan.forbiddenLosses.addAll(planner.forbiddenLosses());
                     plan.steps.addAll(planner.steps());
                     plan.warnings.addAll(planner.warnings());
                 });
@@ -139,9 +141,12 @@ public final class Plan {
      *
      * @param progress called for each change that the broker has confirmed, by one thread at a time
      * @return the changes
+     * @throws InvalidManifestException before any change, if one could delete messages and the
+     *     {@link Pruning} does not allow that
      * @throws ApplyException if the broker refuses a request or does not answer
      */
     public List<Change> apply(Consumer<Change> progress) {
+        InvalidManifestException.throwIfAny(forbiddenLosses);
         List<Change> applied = new ArrayList<>();
         try {
             for (Stage stage : Stage.values()) {

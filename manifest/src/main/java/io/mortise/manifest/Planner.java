@@ -39,6 +39,7 @@ final class Planner {
     private final Pruning pruning;
     private final Map<Class<?>, Object> shared = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
+    private final List<Problem> forbiddenLosses = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -73,12 +74,12 @@ final class Planner {
 
     /** Returns true if some resources of a kind are deleted unless they are declared. */
     boolean prunes(Kind kind) {
-        return pruning != Pruning.NONE
+        return pruning.prunes()
                 && documents.stream().anyMatch(it -> it.sections().containsKey(kind));
     }
 
     boolean deletesData() {
-        return pruning == Pruning.DELETE_DATA;
+        return pruning.deletesData();
     }
 
     List<Resource> declared(Kind kind) {
@@ -93,7 +94,7 @@ final class Planner {
 
     /** Returns true if a resource with this name is deleted unless it is declared. */
     boolean prunes(Kind kind, String name) {
-        return pruning != Pruning.NONE && documents.stream().anyMatch(it -> it.covers(kind, name));
+        return pruning.prunes() && documents.stream().anyMatch(it -> it.covers(kind, name));
     }
 
     /** Returns those of the broker's names that {@link #prunes} and no document declares. */
@@ -210,6 +211,24 @@ final class Planner {
 
     void warn(String message) {
         warnings.add(message);
+    }
+
+    /**
+     * Records that the change of a declared resource can delete stored messages. The plan cannot be
+     * applied then, unless deleting data is allowed.
+     */
+    void mayLoseMessages(Resource resource, String field, String message) {
+        if (deletesData()) {
+            warn(message);
+        } else {
+            String refusal = message + "; to accept that, add --delete-data (operator: deleteData)";
+            warn(refusal);
+            forbiddenLosses.add(resource.problem(field, refusal));
+        }
+    }
+
+    List<Problem> forbiddenLosses() {
+        return Collections.unmodifiableList(forbiddenLosses);
     }
 
     Change change(Change.Action action, Kind kind, String name, List<String> details) {

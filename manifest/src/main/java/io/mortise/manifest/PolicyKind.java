@@ -22,16 +22,6 @@ final class PolicyKind extends TopologyKind {
     private static final String CONFINED =
             "a manifest that is applied to a chosen tenant cannot change its operator policies";
 
-    /** The settings by which a policy deletes messages. */
-    private static final List<String> LIMITS =
-            List.of(
-                    "expires",
-                    "message-ttl",
-                    "max-age",
-                    "max-length",
-                    "max-length-bytes",
-                    "delivery-limit");
-
     private static final Comparator<JsonNode> BY_PRIORITY =
             Comparator.comparingLong(it -> it.path("priority").asLong());
 
@@ -108,10 +98,10 @@ final class PolicyKind extends TopologyKind {
                                 + " messages of all queues in the tenant. If you intend that, write"
                                 + " '.*'");
             } else if (current == null) {
-                warnOfShorterRetention(planner, policy.body(), MissingNode.getInstance());
+                checkLimits(planner, policy, MissingNode.getInstance(), stored);
                 create(planner, Stage.POLICIES, policy);
             } else {
-                warnOfShorterRetention(planner, policy.body(), current);
+                checkLimits(planner, policy, current, stored);
                 update(planner, policy, current);
             }
         }
@@ -140,41 +130,45 @@ final class PolicyKind extends TopologyKind {
                         : !current.path("pattern").asText().isEmpty();
         return widens
                 && policy.resource().text("pattern").isEmpty()
-                && isForQueues(policy.body())
-                && LIMITS.stream().anyMatch(policy.body().path("definition")::has);
+                && PolicyChange.hasLimits(policy.body());
     }
 
-    /** Names the limits that are new or lower, or all if the policy may apply to other queues. */
-    private void warnOfShorterRetention(Planner planner, ObjectNode declared, JsonNode current) {
-        ObjectNode wanted = withDefaults(declared);
-        boolean sameQueues =
-                Stream.of("pattern", "applyTo", "priority")
-                        .allMatch(it -> isSame(current.path(it), wanted.path(it)));
-        JsonNode before = current.path("definition");
-        JsonNode after = wanted.path("definition");
-        List<String> limits =
-                LIMITS.stream()
-                        .filter(after::has)
-                        .filter(it -> !sameQueues || mayBeLower(after.path(it), before.path(it)))
-                        .map(it -> it + ": " + text(after.path(it)))
+    private void checkLimits(
+            Planner planner,
+            Planner.Validated policy,
+            JsonNode current,
+            Map<String, JsonNode> stored) {
+        var change = new PolicyChange(current, withDefaults(policy.body()));
+        List<String> risks =
+                change.risks(stored.values().stream().filter(it -> !it.equals(current)).toList());
+        if (risks.isEmpty()) {
+            return;
+        }
+        List<JsonNode> affected =
+                planner.api().rows("/queues?limit=1000", "queues").stream()
+                        .filter(it -> !it.path("sharedSubscription").asBoolean())
+                        .filter(
+                                it ->
+                                        change.mayAffect(
+                                                it.path("name").asText().replaceFirst("^%", "")))
                         .toList();
-        if (!limits.isEmpty()
-                && isForQueues(wanted)
-                && !QueueKind.INSTANCE.stored(planner.api()).isEmpty()) {
-            planner.warn(
-                    "%s '%s' of tenant '%s' can shorten the retention of the queues that it matches (%s)"
-                            .formatted(
-                                    name(),
-                                    prefixedName(wanted),
-                                    planner.api().tenant(),
-                                    String.join("; ", limits)));
+        String message =
+                "%s '%s' of tenant '%s' can shorten the retention of the queues that it matches (%s)"
+                        .formatted(
+                                name(),
+                                policy.resource().name(),
+                                planner.api().tenant(),
+                                String.join("; ", risks));
+        if (affected.stream().anyMatch(PolicyKind::mayHoldMessages)) {
+            planner.mayLoseMessages(policy.resource(), "definition", message);
+        } else if (!affected.isEmpty()) {
+            planner.warn(message);
         }
     }
 
-    private static boolean mayBeLower(JsonNode limit, JsonNode earlier) {
-        return limit.isNumber() && earlier.isNumber() && earlier.asLong() >= 0
-                ? limit.asLong() >= 0 && limit.asLong() < earlier.asLong()
-                : !isSame(limit, earlier);
+    private static boolean mayHoldMessages(JsonNode queue) {
+        return Stream.of("ready", "unacknowledged", "delayed", "dead")
+                .anyMatch(it -> queue.path(it).asLong(-1) != 0);
     }
 
     private List<JsonNode> surplusByPriority(Planner planner) {
@@ -195,7 +189,7 @@ final class PolicyKind extends TopologyKind {
         planner.declared(this).forEach(it -> remaining.put(it.name(), it.toJson()));
         boolean keepsQueues = !QueueKind.INSTANCE.surplus(planner).isEmpty();
         for (JsonNode policy : surplus) {
-            if (isForQueues(policy)
+            if (PolicyChange.isForQueues(policy)
                     && (keepsQueues
                             || remaining.values().stream()
                                     .anyMatch(it -> hidesLimit(policy, it)))) {
@@ -205,17 +199,13 @@ final class PolicyKind extends TopologyKind {
         return remaining;
     }
 
-    private static boolean isForQueues(JsonNode policy) {
-        return !policy.path("applyTo").asText().equals("exchanges");
-    }
-
     /** Returns true if a queue could get a new limit from {@code other} without {@code policy}. */
     private static boolean hidesLimit(JsonNode policy, JsonNode other) {
         JsonNode own = policy.path("definition");
         JsonNode hidden = other.path("definition");
         return BY_PRIORITY.compare(policy, other) > 0
-                && isForQueues(other)
-                && LIMITS.stream()
+                && PolicyChange.isForQueues(other)
+                && PolicyChange.LIMITS.stream()
                         .anyMatch(it -> hidden.has(it) && !isSame(hidden.path(it), own.path(it)));
     }
 

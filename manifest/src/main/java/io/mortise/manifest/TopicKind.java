@@ -142,7 +142,7 @@ final class TopicKind implements Kind {
         if (!patch.isEmpty()) {
             String name = topic.resource().name();
             if (patch.has("configs")) {
-                warnOfShorterRetention(planner, name, before, patch.path("configs"));
+                checkRetention(planner, topic.resource(), current, patch.path("configs"));
             }
             planner.add(
                     Stage.TOPICS,
@@ -151,8 +151,9 @@ final class TopicKind implements Kind {
         }
     }
 
-    private static void warnOfShorterRetention(
-            Planner planner, String name, JsonNode before, JsonNode patch) {
+    private static void checkRetention(
+            Planner planner, Resource topic, JsonNode current, JsonNode patch) {
+        JsonNode before = current.path("configs");
         ObjectNode after = JsonNodeFactory.instance.objectNode();
         before.forEachEntry(after::set);
         patch.forEachEntry(after::set);
@@ -160,11 +161,20 @@ final class TopicKind implements Kind {
         Map<String, JsonNode> defaults = planner.api().list("configs", "name");
         List<String> reductions =
                 new Retention(after, defaults).reductionsSince(new Retention(before, defaults));
-        if (!reductions.isEmpty()) {
-            planner.warn(
-                    "the retention of topic '%s' of tenant '%s' becomes shorter, which can delete messages (%s)"
-                            .formatted(
-                                    name, planner.api().tenant(), String.join("; ", reductions)));
+        if (reductions.isEmpty()) {
+            return;
+        }
+        String message =
+                "the retention of topic '%s' of tenant '%s' becomes shorter, which can delete messages (%s)"
+                        .formatted(
+                                topic.name(),
+                                planner.api().tenant(),
+                                String.join("; ", reductions));
+        if (current.path("messages").asLong(-1) == 0
+                && current.path("unavailablePartitions").asInt() == 0) {
+            planner.warn(message);
+        } else {
+            planner.mayLoseMessages(topic, "configs", message);
         }
     }
 

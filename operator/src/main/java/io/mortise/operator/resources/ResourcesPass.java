@@ -9,7 +9,6 @@ import io.mortise.manifest.ApplyException;
 import io.mortise.manifest.Change;
 import io.mortise.manifest.InvalidManifestException;
 import io.mortise.manifest.Plan;
-import io.mortise.manifest.Pruning;
 import io.mortise.manifest.client.AdminApi;
 import io.mortise.manifest.client.ApiException;
 import io.mortise.manifest.client.HttpAdminApi;
@@ -149,7 +148,7 @@ final class ResourcesPass {
                             spec.manifest(),
                             memory.passwords().around(timed),
                             secrets,
-                            Pruning.NONE);
+                            spec.pruning().keepingOmitted());
         }
         for (Change change : plan.changes()) {
             if (change.kind().equals("user")

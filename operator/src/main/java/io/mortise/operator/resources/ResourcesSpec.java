@@ -63,7 +63,7 @@ record ResourcesSpec(
                     "routingKey");
 
     ResourcesSpec withoutPruning() {
-        return new ResourcesSpec(broker, Pruning.NONE, tenant, manifest, users);
+        return new ResourcesSpec(broker, pruning.keepingOmitted(), tenant, manifest, users);
     }
 
     /** Checks the form of a resource, and throws {@link InvalidSpec} with all its problems. */
@@ -85,9 +85,6 @@ record ResourcesSpec(
             broker = BrokerAddress.parse(json.path("broker"));
         } catch (InvalidSpec invalid) {
             problems.addAll(invalid.problems());
-        }
-        if (json.path("deleteData").asBoolean() && !prunes(json)) {
-            problems.add(new FieldProblem("spec.deleteData", "needs 'prune: true'"));
         }
         checkDroppedFields(resource, problems);
         checkRequiredRuleFields(json, problems);
@@ -147,10 +144,7 @@ record ResourcesSpec(
     }
 
     private static Pruning pruning(JsonNode spec) {
-        if (!prunes(spec)) {
-            return Pruning.NONE;
-        }
-        return spec.path("deleteData").asBoolean() ? Pruning.DELETE_DATA : Pruning.KEEP_DATA;
+        return new Pruning(prunes(spec), spec.path("deleteData").asBoolean());
     }
 
     /** The defaults include the whole tenant, {@code effect: allow} and {@code operation: all}. */

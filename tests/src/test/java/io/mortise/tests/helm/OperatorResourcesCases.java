@@ -200,8 +200,8 @@ abstract class OperatorResourcesCases {
         await("prune", APPLIED);
         assertThat(broker.names("users")).contains("p-old");
 
-        assertThat(change("prune", "deleteData: true", "False Refused"))
-                .contains("spec.deleteData: needs 'prune: true'");
+        change("prune", "deleteData: true", APPLIED);
+        assertThat(broker.names("topics")).contains("p-old");
         change("prune", "{prune: true, deleteData: null}", APPLIED);
         assertThat(broker.names("users")).doesNotContain("p-old");
         assertThat(broker.names("topics")).contains("p-old");

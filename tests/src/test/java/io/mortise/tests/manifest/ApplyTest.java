@@ -286,7 +286,7 @@ final class ApplyTest {
 
         assertThat(run("apply", few).ok()).isEqualTo(NO_CHANGES);
         assertThat(run("apply --prune", "prefix: a-\ntopics: []").ok()).isEqualTo(NO_CHANGES);
-        assertThat(run("apply --delete-data", few).exits(2).err()).contains("needs --prune");
+        assertThat(run("apply --delete-data", few).ok()).isEqualTo(NO_CHANGES);
         Outcome pruned = run("apply --prune", few);
 
         assertThat(pruned.ok().lines())

@@ -140,7 +140,10 @@ rules: [{principal: 'User:b-other@$T', pattern: a-orders}, {effect: deny, princi
 
     private static Plan plan(AdminApi api, JsonNode document) {
         return Plan.of(
-                Manifest.of("generated", document), api, (_, _, name) -> name, Pruning.DELETE_DATA);
+                Manifest.of("generated", document),
+                api,
+                (_, _, name) -> name,
+                new Pruning(true, true));
     }
 
     /** Repeats an apply until it is complete, and returns the rights after each change. */

@@ -147,7 +147,7 @@ final class TopologyApplyTest extends TenantFixture {
                       - {name: spare, pattern: spared, priority: 1, definition: {max-length: 9}}
                     """;
 
-            assertThat(run("apply", limits).ok())
+            assertThat(run("apply --delete-data", limits).ok())
                     .containsSubsequence("+ binding", "+ policy spare", "+ policy all");
 
             awaitMessages(channel, "dead", 1);
@@ -174,6 +174,35 @@ final class TopologyApplyTest extends TenantFixture {
                         "(retention.ms: 2592000000 -> 604800000)",
                         "policy 'p' of tenant 'shorter' can shorten the retention",
                         "(max-length: 9)");
+    }
+
+    @Test
+    void onlyDeleteDataLowersALimitWhereMessagesAreStored() throws Exception {
+        String ledger = "topics: [{name: ledger, configs: {%s}}]\n";
+        String policy = "policies: [{name: p, pattern: '%s', definition: {max-length: 1}}]\n";
+        createTenant("stored", ledger.formatted("retention.ms: -1") + "queues: [{name: jobs}]\n");
+        broker.run("publish ledger precious --tenant stored").ok();
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "", "jobs", Map.of());
+            publish(channel, "", "jobs", Map.of());
+            awaitMessages(channel, "jobs", 2);
+            run("apply", policy.formatted("^other")).ok();
+
+            for (String text :
+                    List.of(
+                            ledger.formatted(""),
+                            policy.formatted("^jobs$"),
+                            policy.formatted("^x?jobs"))) {
+                assertThat(run("apply", text).exits(2).err())
+                        .contains("nothing was changed", "--delete-data");
+                assertThat(run("diff", text).exits(1).err()).contains("--delete-data");
+            }
+            assertThat(channel.messageCount("jobs")).isEqualTo(2);
+
+            run("apply --delete-data", ledger.formatted("") + policy.formatted("^jobs$")).ok();
+            awaitMessages(channel, "jobs", 1);
+        }
     }
 
     @Test

@@ -52,8 +52,7 @@ abstract class BrokerCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        try (HttpAdminApi http =
-                remote.open(environment(), data != null, timeout(), this::urlIgnored)) {
+        try (HttpAdminApi http = remote.open(environment(), data != null, timeout())) {
             run(
                     http == null
                             ? new ControlClient(directory(), tenant)
@@ -62,12 +61,6 @@ abstract class BrokerCommand implements Callable<Integer> {
             throw CommandFailure.refused(failed);
         }
         return exitCode();
-    }
-
-    /** Called before the command falls back to the local broker. */
-    void urlIgnored(String text) {
-        plainErr().println("notice: " + text);
-        plainErr().flush();
     }
 
     /** Returns the exit code after {@link #run} has returned normally. */

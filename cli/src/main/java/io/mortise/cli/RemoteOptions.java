@@ -13,7 +13,6 @@ import java.io.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The options and environment variables that select a broker by its URL. */
 final class RemoteOptions {
@@ -42,13 +41,9 @@ final class RemoteOptions {
      *
      * @param hasData true if {@code --data} was given, which overrides the environment
      * @param timeout the maximum wait for each response, or null for no limit
-     * @param notices receives a message if a variable is ignored
      */
     @Nullable HttpAdminApi open(
-            Map<String, String> environment,
-            boolean hasData,
-            @Nullable Duration timeout,
-            Consumer<String> notices) {
+            Map<String, String> environment, boolean hasData, @Nullable Duration timeout) {
         if (url != null && hasData) {
             throw CommandFailure.misused("give --url or --data, not both");
         }
@@ -57,16 +52,6 @@ final class RemoteOptions {
             if (ca != null || login != null) {
                 throw CommandFailure.misused("--ca and --login need --url");
             }
-            return null;
-        }
-        // Scripts for 0.6.0, which did not read MORTISE_URL, may set it for their own use.
-        if (url == null
-                && ca == null
-                && !hasLogin(environment)
-                && variable(environment, "MORTISE_DATA") != null) {
-            notices.accept(
-                    "MORTISE_URL is ignored without MORTISE_LOGIN or MORTISE_TOKEN; using the"
-                            + " broker of MORTISE_DATA");
             return null;
         }
         String caVariable =
@@ -83,12 +68,6 @@ final class RemoteOptions {
         }
     }
 
-    private boolean hasLogin(Map<String, String> environment) {
-        return login != null
-                || variable(environment, "MORTISE_LOGIN") != null
-                || variable(environment, "MORTISE_TOKEN") != null;
-    }
-
     private Login login(Map<String, String> environment) {
         String user = login == null ? variable(environment, "MORTISE_LOGIN") : login;
         String token = login == null ? variable(environment, "MORTISE_TOKEN") : null;
@@ -99,7 +78,7 @@ final class RemoteOptions {
         } else if (user == null) {
             throw CommandFailure.misused(
                     "a broker at a URL needs a login: set MORTISE_LOGIN and MORTISE_PASSWORD, or"
-                            + " MORTISE_TOKEN");
+                        + " MORTISE_TOKEN. For the local broker, unset MORTISE_URL or give --data");
         }
         String password = variable(environment, "MORTISE_PASSWORD");
         return Login.password(

@@ -198,10 +198,10 @@ final class RemoteCommandsTest {
     }
 
     @Test
-    void urlVariableWithoutALoginYieldsToTheDataVariable() {
+    void urlVariableWithoutALoginDoesNotFallBackToTheLocalBroker() {
         String[] local = {"MORTISE_LOGIN", "", "MORTISE_DATA", folder.resolve("data").toString()};
 
-        assertThat(run("topic list", local).exits(0).err()).contains("MORTISE_URL is ignored");
+        assertThat(run("topic delete orders", local).exits(2).err()).contains("needs a login");
         assertThat(run("apply --prune shop.yaml", local).exits(2).err()).contains("needs a login");
         assertThat(run("topic list --url " + url, local).exits(2).err()).contains("needs a login");
         assertThat(run("topic list", "MORTISE_DATA", "absent").exits(0).err()).isEmpty();

@@ -8,7 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.mqtt.Clients.Inbox;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Sessions in RocksDB while nobody uses them. */
 class SessionIndexTest {
@@ -68,6 +75,38 @@ class SessionIndexTest {
         try (var broker = start(ROCKSDB)) {
             gets(broker, 3, "one", "two");
             gets(broker, 0);
+        }
+    }
+
+    @Test
+    @SingleNode("It changes the configs of an internal topic")
+    void deletedSessionStaysDeletedIfCompactionHasPassedTheIndex() throws Exception {
+        String id = "d".repeat(500);
+        try (var broker = start(ROCKSDB)) {
+            Mqtt5BlockingClient client = Clients.v5(broker.port("mqtt"), id);
+            client.connectWith().sessionExpiryInterval(6000).send();
+            client.disconnect();
+            awaitAsleep(broker);
+        }
+        try (var broker = start("logs: {compactionCheckSeconds: 1}\n")) {
+            Clients.connected(broker.port("mqtt"), id).disconnect();
+            Topics topics = broker.broker().topics();
+            Topic log = topics.find(TenantId.DEFAULT, TopicNames.SESSIONS);
+            topics.alterConfig(
+                            log.id(),
+                            Map.of("delete.retention.ms", "0", "min.compaction.lag.ms", "0"))
+                    .toCompletableFuture()
+                    .join();
+            Await.until(
+                    "the removal of the tombstone",
+                    () ->
+                            IntStream.range(0, log.partitionCount())
+                                    .allMatch(it -> log.partition(it).sizeInBytes() < id.length()));
+        }
+        try (var broker = start(ROCKSDB)) {
+            Mqtt5BlockingClient client = Clients.v5(broker.port("mqtt"), id);
+            assertThat(client.connectWith().cleanStart(false).send().isSessionPresent()).isFalse();
+            client.disconnect();
         }
     }
 

@@ -37,8 +37,8 @@ final class OffloadedStates<V> {
     private static final long WAIT_NANOS = 10_000_000L;
 
     /**
-     * The maximum age of a checkpoint: half the tombstone retention. An older index may miss a
-     * deletion.
+     * The maximum age of a checkpoint: half the tombstone retention. An older index is rebuilt at
+     * once. For a younger one, the replay checks that no record after the checkpoint is missing.
      */
     private static final long OLDEST_MILLIS = 12 * 3_600_000L;
 
@@ -123,7 +123,7 @@ final class OffloadedStates<V> {
     /**
      * Prepares the replay of a shard, and loads the states that must stay in memory.
      *
-     * @return the offset at which the replay begins
+     * @return the checkpoint's offset, or -1 if the index is empty and the whole log must be read
      */
     long begin(StateLog.Shard<V> shard, Partition partition) throws IOException {
         StateIndex.Checkpoint at = index.checkpoint(shard.index);
@@ -137,7 +137,7 @@ final class OffloadedStates<V> {
                         at.offset());
             }
             index.clear(shard.index);
-            return partition.logStartOffset();
+            return -1;
         }
         shard.lock.lock();
         try {

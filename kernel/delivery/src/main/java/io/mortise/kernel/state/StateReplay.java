@@ -169,7 +169,10 @@ final class StateReplay<V> {
         states.clear(shard);
     }
 
-    /** Reads a shard from the offset that a follower has reached, or else from its beginning. */
+    /**
+     * Reads a shard from the offset that a follower or the index has reached, or else from its
+     * beginning.
+     */
     private void read(
             Shard<V> shard,
             Partition partition,
@@ -182,12 +185,12 @@ final class StateReplay<V> {
         ReplayLosses earlier = shard.followed;
         shard.followed = null;
         ReplayLosses losses = earlier == null ? new ReplayLosses() : earlier;
+        boolean resumes = earlier != null;
         try {
             if (earlier == null) {
-                shard.end =
-                        sleeping == null
-                                ? partition.logStartOffset()
-                                : sleeping.begin(shard, partition);
+                long checkpoint = sleeping == null ? -1 : sleeping.begin(shard, partition);
+                resumes = checkpoint >= 0;
+                shard.end = resumes ? checkpoint : partition.logStartOffset();
             }
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
             String problem = "its state index is unreadable: " + e;
@@ -196,7 +199,7 @@ final class StateReplay<V> {
         }
         long end =
                 sees == Visibility.COMMITTED ? partition.highWatermark() : partition.logEndOffset();
-        var records = new Records(shard, partition, losses, earlier != null, objection);
+        var records = new Records(shard, partition, losses, resumes, objection);
         new LogScan(
                         partition,
                         services.scheduler(),
@@ -286,8 +289,8 @@ final class StateReplay<V> {
         private final Supplier<@Nullable Refusal> objection;
 
         /**
-         * True if the read continues an earlier one. A gap in its offsets may then have held a
-         * tombstone for a state that is loaded.
+         * True if the read continues an earlier one or the index's checkpoint. A gap in its offsets
+         * may then have held a tombstone for a state that is loaded.
          */
         private final boolean resumes;
 

@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
-import static io.mortise.kernel.topic.TopicConfigKey.CLEANUP_POLICY;
-import static io.mortise.kernel.topic.TopicConfigKey.DELIVERY_DELAY_MS;
 import static io.mortise.kernel.topic.TopicConfigKey.DURABILITY;
 import static io.mortise.kernel.topic.TopicConfigKey.MAX_MESSAGE_BYTES;
-import static io.mortise.kernel.topic.TopicConfigKey.RETENTION_BYTES;
-import static io.mortise.kernel.topic.TopicConfigKey.RETENTION_RECORDS;
 import static io.mortise.kernel.topic.TopicConfigKey.STORAGE_ENGINE;
 
 import io.mortise.spi.Durability;
@@ -24,26 +20,39 @@ import java.util.TreeMap;
  * messages, whereas internal topics hold the state of sessions, queues, groups and connectors.
  */
 final class InternalTopics {
-    /** The defaults that would delete or delay state. */
-    private static final List<TopicConfigKey> NOT_INHERITED =
+    /** The defaults that decide only where and how state is stored. */
+    private static final List<TopicConfigKey> INHERITED =
             List.of(
-                    RETENTION_BYTES,
-                    RETENTION_RECORDS,
-                    CLEANUP_POLICY,
-                    DELIVERY_DELAY_MS,
-                    TopicConfigKey.REMOTE_STORAGE_ENABLE);
+                    STORAGE_ENGINE,
+                    DURABILITY,
+                    TopicConfigKey.SEGMENT_BYTES,
+                    TopicConfigKey.SEGMENT_MS,
+                    TopicConfigKey.MIN_CLEANABLE_DIRTY_RATIO,
+                    TopicConfigKey.MIN_COMPACTION_LAG_MS,
+                    TopicConfigKey.MAX_COMPACTION_LAG_MS);
+
+    /** The limits whose built-in values the readers and writers of state rely on as a minimum. */
+    private static final List<TopicConfigKey> INHERITED_IF_HIGHER =
+            List.of(
+                    MAX_MESSAGE_BYTES,
+                    TopicConfigKey.RETENTION_MS,
+                    TopicConfigKey.DELETE_RETENTION_MS);
 
     private InternalTopics() {}
 
     /** Returns those of the broker's defaults that apply to internal topics. */
     static Map<String, String> inherited(Map<String, String> defaults) {
         Map<String, String> inherited = new TreeMap<>(defaults);
-        NOT_INHERITED.forEach(key -> inherited.remove(key.key));
-        int builtInBytes = Integer.parseInt(MAX_MESSAGE_BYTES.defaultValue);
-        inherited.computeIfPresent(
-                MAX_MESSAGE_BYTES.key,
-                (_, bytes) -> Integer.parseInt(bytes) < builtInBytes ? null : bytes);
+        inherited.entrySet().removeIf(it -> !isSafe(TopicConfigKey.of(it.getKey()), it.getValue()));
         return inherited;
+    }
+
+    private static boolean isSafe(TopicConfigKey key, String value) {
+        if (!INHERITED_IF_HIGHER.contains(key)) {
+            return INHERITED.contains(key);
+        }
+        long limit = Long.parseLong(value);
+        return limit < 0 || limit >= Long.parseLong(key.defaultValue);
     }
 
     /**

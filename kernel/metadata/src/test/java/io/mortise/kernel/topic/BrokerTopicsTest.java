@@ -146,6 +146,9 @@ final class BrokerTopicsTest {
                         "retention.records", "10",
                         "cleanup.policy", "compact",
                         "max.message.bytes", "100",
+                        "retention.ms", "2000",
+                        "delete.retention.ms", "2000",
+                        "message.timestamp.type", "LogAppendTime",
                         "segment.ms", "5000");
         open(new TopicPolicy(2, defaults, true, 3));
 
@@ -157,6 +160,9 @@ final class BrokerTopicsTest {
         assertThat(state.config("retention.records")).isEqualTo("-1");
         assertThat(state.config("cleanup.policy")).isEqualTo("delete");
         assertThat(state.config("max.message.bytes")).isEqualTo("1048588");
+        assertThat(state.config("retention.ms")).isEqualTo("604800000");
+        assertThat(state.config("delete.retention.ms")).isEqualTo("86400000");
+        assertThat(state.config("message.timestamp.type")).isEqualTo("CreateTime");
         assertThat(state.config("segment.ms")).isEqualTo("5000");
         defaults.forEach((key, value) -> assertThat(messages.config(key)).isEqualTo(value));
     }

@@ -128,9 +128,9 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
 }
 
 async function deleteTopic(name: string, force?: true): Promise<string> {
-  const { warning } = await change<{ warning?: string }>("DELETE", path`/topics/${name}`, undefined, { force });
+  await change("DELETE", path`/topics/${name}`, undefined, { force });
   go("topics");
-  return warning && !force ? `Deleted topic ${name}: ${warning}` : `Deleted topic ${name}`;
+  return `Deleted topic ${name}`;
 }
 
 function ForceDelete({ name, refusal }: { name: string; refusal: string }) {

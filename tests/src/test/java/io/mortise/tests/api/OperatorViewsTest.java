@@ -181,6 +181,19 @@ class OperatorViewsTest {
     }
 
     @Test
+    void onlyForceDeletesATopicWithDelayedMessages() throws Exception {
+        api.post("/topics", "{'name': 'reminders'}");
+        Mqtt5BlockingClient client = api.mqtt("reminder").buildBlocking();
+        client.connect();
+        client.publishWith().topic("$delayed/3600/reminders/a").qos(MqttQos.AT_LEAST_ONCE).send();
+        client.disconnect();
+
+        assertThat(api.command(1, "topic", "delete", "reminders"))
+                .contains("(1 delayed)", "--force");
+        api.command(0, "topic", "delete", "reminders", "--force");
+    }
+
+    @Test
     void aStreamNeedsItsTopicAndTakesItAlong() throws Exception {
         channel.queueDeclare("journal", true, false, false, Map.of("x-queue-type", "stream"));
         String topic = "/topics/" + api.get("/queues/journal").at("/details/topic").asText();
@@ -424,7 +437,7 @@ class OperatorViewsTest {
             assertThat(api.get("/delayed/twin?tenant=" + tenant).path("messages")).hasSize(1);
         }
         try (var log = new LogLines("io.mortise.kernel.held.BrokerHeldMessages")) {
-            api.command(0, "topic", "delete", "twin", "--tenant=north2");
+            api.command(0, "topic", "delete", "twin", "--force", "--tenant=north2");
             log.await("'twin' of tenant 'north2' was deleted with 1 delayed");
         }
     }

@@ -44,7 +44,12 @@ class SinkAsReaderTest {
 
             assertThat(api.command(0, "topic", "consumers", "orders"))
                     .containsPattern("connector +export +- +0 +5\n");
-            assertThat(api.call(200, "DELETE", "/topics/orders", "").path("warning").asText())
+            assertThat(api.command(1, "topic", "delete", "orders"))
+                    .contains("connector 'export' (5 pending)", "--force");
+            assertThat(
+                            api.call(200, "DELETE", "/topics/orders?force=true", "")
+                                    .path("warning")
+                                    .asText())
                     .contains("connector 'export' (5 pending)");
         }
     }

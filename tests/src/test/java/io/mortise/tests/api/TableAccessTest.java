@@ -46,7 +46,7 @@ class TableAccessTest {
             assertThat(api.get("/topics/devices/consumers").path("consumers")).isEmpty();
             assertThat(api.get("/topics/salaries/consumers").at("/consumers/0/name").asText())
                     .isEqualTo("p");
-            assertThat(api.call(200, "DELETE", "/topics/salaries", "").path("warning").asText())
+            assertThat(api.refused(409, "DELETE", "/topics/salaries", ""))
                     .contains("connector 'p' (as a table)");
         }
     }

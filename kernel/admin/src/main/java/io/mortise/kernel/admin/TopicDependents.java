@@ -46,20 +46,27 @@ public final class TopicDependents {
         this.loaded = loaded;
     }
 
-    /** Returns a stage that fails with a refusal if the topic is needed, or if that is unknown. */
+    /**
+     * Returns a stage that fails with a refusal if a reader {@linkplain
+     * TopicReaders#preventsDeletion prevents} the deletion, or if that is unknown.
+     */
     public CompletionStage<Void> requireNone(Topic topic) {
-        return requireNone(topic, howToForce(topic))
+        return requireNone(topic, TopicReaders::preventsDeletion, howToForce(topic))
                 .thenCompose(_ -> lossWarning(topic))
                 .thenAccept(warning -> warning.ifPresent(it -> LOG.warn("{}", it)));
     }
 
     /** Like {@link #requireNone(Topic)}, before tiering is switched off. */
     public CompletionStage<Void> requireNoneForDiscard(Topic topic) {
-        return requireNone(topic, "set remote.log.copy.disable=true, which only stops the uploads");
+        return requireNone(
+                topic,
+                TopicReaders::preventsDeletion,
+                "set remote.log.copy.disable=true, which only stops the uploads");
     }
 
-    private CompletionStage<Void> requireNone(Topic topic, String alternative) {
-        return describe(topic, TopicReaders::preventsDeletion, alternative)
+    private CompletionStage<Void> requireNone(
+            Topic topic, Predicate<TopicReaders> kinds, String alternative) {
+        return describe(topic, kinds, alternative)
                 .thenAccept(
                         dependents -> {
                             if (!dependents.isEmpty()) {
@@ -72,13 +79,11 @@ public final class TopicDependents {
     }
 
     /**
-     * Deletes a topic unless a reader prevents that, and returns a warning of the other dependents
-     * or null. Blocks.
+     * Deletes a topic for the administration API, unless it has a dependent of any kind. Blocks.
      */
-    @Nullable String delete(BrokerTopics topics, Topic topic) {
-        Optional<String> warning = lossWarning(topic).join();
+    void delete(BrokerTopics topics, Topic topic) {
+        requireNone(topic, _ -> true, howToForce(topic)).toCompletableFuture().join();
         topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
-        return warning.orElse(null);
     }
 
     private CompletableFuture<Optional<String>> lossWarning(Topic topic) {

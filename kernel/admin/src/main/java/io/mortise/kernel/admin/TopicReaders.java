@@ -39,8 +39,8 @@ public interface TopicReaders {
     String noun();
 
     /**
-     * Returns true if a dependent makes a deletion need force, and false if it causes only a
-     * warning.
+     * Returns true if a dependent also prevents the deletions that protocols request, which cannot
+     * be forced. The administration API needs force for dependents of every kind.
      */
     boolean preventsDeletion();
 

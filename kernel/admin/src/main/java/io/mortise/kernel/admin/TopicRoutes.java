@@ -143,10 +143,11 @@ public final class TopicRoutes {
 
     private @Nullable Object delete(AdminCall call) {
         BrokerTopic topic = clients(topic(call));
-        String warning =
-                call.anyQuery().flag("force")
-                        ? dependents.forceDelete(topics, topic)
-                        : dependents.delete(topics, topic);
+        if (!call.anyQuery().flag("force")) {
+            dependents.delete(topics, topic);
+            return null;
+        }
+        String warning = dependents.forceDelete(topics, topic);
         return warning == null ? null : Map.of("warning", warning);
     }
 

@@ -240,7 +240,8 @@ final class ActiveServices {
                         List.of(
                                 new QueueReaders(topics, queues, protocols),
                                 new SessionReaders(topics, sessions, listeners),
-                                new GroupReaders(topics, protocols)));
+                                new GroupReaders(topics, protocols),
+                                new HeldMessageReaders(held.directory())));
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         closings.add(
                 new AcknowledgedRetention(

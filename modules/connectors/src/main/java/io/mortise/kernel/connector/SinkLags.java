@@ -27,7 +27,7 @@ public record SinkLags(ConnectorRuntime connectors, Positions positions) {
         try {
             return connectors.catalog().isSource(definition);
         } catch (RefusedException _) {
-            return false; // A needless warning is better than a missing one.
+            return false; // A needless refusal is better than a loss.
         }
     }
 

@@ -9,6 +9,8 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.pulsar.client.api.Message;
@@ -145,7 +147,8 @@ class PulsarPipelineTest {
             broker.connector("out", "connector-pulsar", topic, settings);
             broker.publish(topic + "/k", "old");
             assertThat(values(topic, 1)).containsExactly("k=old");
-            broker.request("DELETE", "/topics/" + topic, null);
+            Topics topics = broker.broker().broker().topics();
+            topics.delete(topics.find(TenantId.DEFAULT, topic).id()).toCompletableFuture().join();
             broker.topic(topic, 1);
             broker.produce(topic, "k", "new");
             assertThat(values(topic, 2)).containsExactly("k=old", "k=new");

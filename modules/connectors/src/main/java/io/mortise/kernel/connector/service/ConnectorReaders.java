@@ -4,6 +4,7 @@ package io.mortise.kernel.connector.service;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.Page;
+import io.mortise.kernel.admin.TopicFigures;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -38,6 +39,9 @@ record ConnectorReaders(ConnectorRuntime connectors, SinkLags lags) implements R
 
     @Override
     public Stream<Dependent> dependents(Topic topic, int limit) {
+        if (isEmpty(topic)) {
+            return Stream.empty(); // The lag of a sink that has never run is unknown.
+        }
         return lags.sinksOf(topic).stream()
                 .flatMap(
                         sink -> {
@@ -50,6 +54,11 @@ record ConnectorReaders(ConnectorRuntime connectors, SinkLags lags) implements R
                                                     lag == null ? null : lag + " pending"));
                         })
                 .limit(limit);
+    }
+
+    private static boolean isEmpty(Topic topic) {
+        return TopicFigures.partitions(topic).filter(it -> TopicFigures.messagesIn(it) == 0).count()
+                == topic.partitionCount();
     }
 
     @Override

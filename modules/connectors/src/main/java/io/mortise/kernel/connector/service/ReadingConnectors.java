@@ -7,7 +7,8 @@ import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.TopicReaders;
 
 /**
- * Readers of a topic that are connectors. They do not prevent its deletion, as in Kafka Connect.
+ * Readers of a topic that are connectors. They do not prevent a deletion by Kafka's admin API, as
+ * in Kafka Connect.
  */
 interface ReadingConnectors extends TopicReaders {
     @Override

@@ -5,6 +5,9 @@ package io.mortise.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.manifest.client.AdminApi;
+import io.mortise.manifest.client.ApiException;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -117,11 +120,14 @@ final class QueueCommands {
             JsonNode body = ControlClient.MAPPER.createObjectNode().put("limit", limit);
             JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/replay", body);
             out().println("replayed " + text(answer, "replayed"));
-            printSkipped(answer, out());
+            printExceptions(answer, out());
         }
     }
 
-    private static void printSkipped(JsonNode answer, PrintWriter out) {
+    private static void printExceptions(JsonNode answer, PrintWriter out) {
+        if (answer.has("duplicated")) {
+            out.println(answer.path("duplicated") + " of them may also have reached a consumer");
+        }
         answer.path("skippedBecause")
                 .properties()
                 .forEach(
@@ -175,22 +181,31 @@ final class QueueCommands {
                     Stream.of("ready", "unacknowledged", "delayed", "dead")
                             .mapToLong(it -> queue.path(it).asLong())
                             .sum();
-            int consumers = queue.path("consumers").asInt();
-            String contents =
-                    "queue '%s' has %d messages and %d consumers"
-                            .formatted(Printable.line(name), messages, consumers);
-            if (!force && messages + consumers > 0) {
-                throw CommandFailure.refused(contents + "; --force deletes it nevertheless");
-            }
-            out().println(contents);
-            JsonNode identity = ControlClient.MAPPER.createObjectNode().put("name", name);
-            if (!broker.send("POST", "/topology/queues/delete", identity)
-                    .path("changed")
-                    .asBoolean()) {
+            out().printf(
+                            "queue '%s' has %d messages and %d consumers%n",
+                            Printable.line(name), messages, queue.path("consumers").asInt());
+            if (!delete(broker)) {
                 throw CommandFailure.refused(
                         "only durable AMQP queues can be deleted; others belong to their clients");
             }
             out().println("queue '" + Printable.line(name) + "' is deleted");
+        }
+
+        private boolean delete(ControlClient broker) {
+            String path = "/topology/queues/delete" + (force ? "" : "?ifEmpty=true&ifUnused=true");
+            String tenant = broker.tenant();
+            String inTenant =
+                    tenant == null ? path : AdminApi.withParameter(path, "tenant", tenant);
+            JsonNode identity = ControlClient.MAPPER.createObjectNode().put("name", name);
+            try {
+                return broker.api().send("POST", inTenant, identity).path("changed").asBoolean();
+            } catch (ApiException refused) {
+                if (force || refused.status() != 409) {
+                    throw refused;
+                }
+                throw CommandFailure.refused(
+                        refused.getMessage() + "; --force deletes it nevertheless");
+            }
         }
     }
 
@@ -203,7 +218,7 @@ final class QueueCommands {
         @Option(
                 names = {"-n", "--limit"},
                 paramLabel = "N",
-                description = "Only the first N (default: all).")
+                description = "Only the oldest N (default: all).")
         @Nullable Long limit;
 
         @Option(
@@ -239,7 +254,7 @@ final class QueueCommands {
                                             + verb
                                             + "; nothing is changed (--dry-run)"
                                     : verb + " " + text(answer, member));
-            printSkipped(answer, out());
+            printExceptions(answer, out());
         }
     }
 

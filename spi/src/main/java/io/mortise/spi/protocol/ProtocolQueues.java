@@ -13,6 +13,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,6 +96,26 @@ public interface ProtocolQueues {
                 new RefusedException(
                         Reason.UNSUPPORTED,
                         "the queue's plugin cannot move messages: upgrade the plugin"));
+    }
+
+    /**
+     * Returns the time without use after which a queue is deleted with its messages, or -1 if it
+     * does not expire.
+     *
+     * @param queue the name, as in {@link io.mortise.spi.queue.QueueSpec#name}
+     */
+    default long idleExpiryMillis(TenantId tenant, String queue) {
+        return -1;
+    }
+
+    /**
+     * Returns the queues that would receive a message as a dead letter if it expired in a queue
+     * now. All names are as in {@link io.mortise.spi.queue.QueueSpec#name}.
+     *
+     * @param message borrowed: valid only during this call. It need not be in that queue yet
+     */
+    default List<String> queuesAfterExpiry(TenantId tenant, String queue, StoredMessage message) {
+        return List.of();
     }
 
     /**

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 
@@ -19,9 +21,8 @@ import java.util.stream.Stream;
  * administration can declare. It covers only objects that last until they are deleted: not the
  * built-in, transient, exclusive, auto-delete or server-named ones, nor their bindings.
  *
- * <p>Methods may be called from any thread that may block. They throw a {@link
- * io.mortise.spi.RefusedException} if a request is refused, or if the stored objects are not loaded
- * yet.
+ * <p>Methods may be called from any thread that may block. They throw a {@link RefusedException} if
+ * a request is refused, or if the stored objects are not loaded yet.
  */
 @ConsumerType
 public interface ProtocolTopology {
@@ -53,6 +54,18 @@ public interface ProtocolTopology {
      * @return false if there is no such object
      */
     boolean delete(Actor actor, TopologyObject object);
+
+    /**
+     * Like {@link #delete} for a queue, but refuses with {@code IN_USE} if it has any message. The
+     * check and the deletion are one step. By default, it refuses with {@code UNSUPPORTED}.
+     *
+     * @param ifUnused true to refuse also if the queue has consumers
+     */
+    default boolean deleteIfDrained(Actor actor, String queue, boolean ifUnused) {
+        throw new RefusedException(
+                Reason.UNSUPPORTED,
+                "the queue's plugin can delete it only by force: upgrade the plugin");
+    }
 
     /**
      * The sender of a request.

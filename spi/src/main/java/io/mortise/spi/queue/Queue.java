@@ -174,6 +174,14 @@ public interface Queue {
     CompletionStage<Long> delete(boolean ifUnused, boolean ifEmpty, Executor executor);
 
     /**
+     * Like {@link #delete}, but refuses with {@code IN_USE} if the queue has any message: ready,
+     * delayed, unsettled or dead. The check and the deletion are one step.
+     */
+    default CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot count all its messages");
+    }
+
+    /**
      * Like {@link #consumeReadable}, for a consumer that receives only the messages that a selector
      * selects. It gets them in the queue's order, and holds up no messages that it does not select.
      * Its priority is guaranteed only among consumers with the same selector.

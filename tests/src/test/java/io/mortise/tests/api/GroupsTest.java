@@ -134,6 +134,26 @@ class GroupsTest {
                 .containsExactly("3");
     }
 
+    @Test
+    void confirmedResetSetsThePositionsOfItsPreview() {
+        topicOfThree("shown");
+        String reset = "/groups/shown/reset";
+        api.post("/groups/shown/create", "{'to': 'offset', 'offset': 1, 'topic': 'shown'}");
+        String confirmation =
+                "{'to': 'latest', 'positions': %s}"
+                        .formatted(
+                                api.post(reset, "{'to': 'latest', 'preview': true}")
+                                        .path("positions"));
+        api.post("/messages", "{'topic': 'shown', 'partition': 0, 'value': 'unseen'}");
+
+        assertThat(column(api.post(reset, confirmation).path("positions"), "to"))
+                .containsExactly("3", "0");
+        assertThat(api.get("/groups/shown").at("/positions/0/offset").asInt()).isEqualTo(3);
+
+        api.post(reset, "{'to': 'earliest'}");
+        assertThat(api.refused(409, "POST", reset, confirmation)).contains("preview again");
+    }
+
     private static List<String> preview(String members) {
         return column(
                 api.post("/groups/ends/reset", "{'preview': true, " + members + "}")

@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** Looking into queues, replaying their dead letters, and moving or purging their messages. */
@@ -274,6 +276,172 @@ class QueuesTest {
     }
 
     @Test
+    void replayStopsAtTheLimitOfAQueueThatDropsItsHead() throws Exception {
+        declare("letters", Map.of());
+        Map<String, Object> limited = new HashMap<>(dyingInto("letters"));
+        limited.put("x-max-length", 3);
+        declare("%bounded", limited);
+        publish("%bounded", "1", "2", "3");
+        reject("%bounded", 3, "letters");
+        publish("%bounded", "live", "live too");
+
+        assertThat(api.command(0, "queue", "replay", "letters"))
+                .isEqualTo("replayed 1\nskipped 2: queue '%bounded' is full\n");
+
+        assertThat(values("/queues/" + encoded("%%bounded")))
+                .containsExactly("live", "live too", "1");
+        assertThat(values("/queues/letters")).containsExactly("2", "3");
+    }
+
+    @Test
+    void concurrentMovesShareTheRoomOfTheirTarget() throws Exception {
+        declare("shared", Map.of("x-max-length", 1_800));
+        List<String> sources = List.of("left", "right");
+        for (String source : sources) {
+            declare(source, Map.of());
+            publishNumbers(source, 1_500);
+        }
+
+        List<CompletableFuture<JsonNode>> moves =
+                sources.stream().map(it -> startMove(it, "shared")).toList();
+
+        assertThat(moves.stream().mapToInt(it -> it.join().path("moved").asInt()).sum())
+                .isEqualTo(1_800);
+        assertThat(channel.messageCount("shared")).isEqualTo(1_800);
+        assertThat(channel.messageCount("left") + channel.messageCount("right")).isEqualTo(1_200);
+    }
+
+    @Test
+    void moveEndsWhenAConsumerAppearsAndCountsTheDuplicates() throws Exception {
+        int count = 10_000;
+        declare("watched", Map.of());
+        declare("aside", Map.of());
+        publishNumbers("watched", count);
+        var consumed = new AtomicInteger();
+
+        CompletableFuture<JsonNode> move = startMove("watched", "aside");
+        while (!move.isDone() && channel.messageCount("aside") == 0) {
+            Thread.onSpinWait();
+        }
+        channel.basicConsume("watched", true, (_, _) -> consumed.incrementAndGet(), _ -> {});
+
+        int moved = move.join().path("moved").asInt();
+        int duplicated = move.join().path("duplicated").asInt();
+        assertThat(duplicated).isLessThanOrEqualTo(500);
+        assertThat(channel.messageCount("aside")).isEqualTo(moved);
+        api.await("/queues/watched", _ -> consumed.get() >= count - moved + duplicated);
+        assertThat(channel.messageCount("watched")).isZero();
+        assertThat(consumed).hasValue(count - moved + duplicated);
+    }
+
+    @Test
+    void onlyForceMovesMessagesToWhereTheyWouldVanish() throws Exception {
+        declare("keeper", Map.of());
+        declare("origin", dyingInto("keeper"));
+        declare("idle", Map.of("x-expires", 600_000));
+        declare("picky", Map.of("x-mortise-selector", "colour = 'red'"));
+        declare("astray", Map.of("x-message-ttl", 600_000, "x-dead-letter-exchange", "absent"));
+        declare("plain", Map.of());
+        Map<String, Object> waiting = new HashMap<>(dyingInto("keeper"));
+        waiting.put("x-message-ttl", 600_000);
+        declare("waiting", waiting);
+        publish("origin", "lasting");
+        var expiring = new AMQP.BasicProperties.Builder().expiration("600000").build();
+        channel.basicPublish("", "origin", expiring, "expiring".getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+
+        for (String target : List.of("idle", "picky", "astray")) {
+            assertThat(api.refused(409, "POST", "/queues/origin/move", "{'to': '" + target + "'}"))
+                    .contains("queue '" + target + "'");
+        }
+        assertThat(api.command(0, "queue", "move", "origin", "--to", "plain"))
+                .startsWith("moved 1\nskipped 1: messages expire in queue 'plain'");
+        assertThat(api.command(0, "queue", "move", "origin", "--to", "waiting"))
+                .isEqualTo("moved 1\n");
+    }
+
+    @Test
+    void limitTakesTheOldestMessagesWhateverTheirPriority() throws Exception {
+        declare("urgent", Map.of("x-max-priority", 5));
+        publish("urgent", "1", "2", "3");
+        var urgent = new AMQP.BasicProperties.Builder().priority(5).build();
+        channel.basicPublish("", "urgent", urgent, "newest".getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+
+        api.command(0, "queue", "purge", "urgent", "-n", "2");
+
+        assertThat(values("/queues/urgent")).containsExactly("newest", "3");
+    }
+
+    @Test
+    void lateOrRepeatedConfirmationTakesOnlyTheMessagesOfItsPreview() throws Exception {
+        declare("shown", Map.of());
+        declare("sent", Map.of());
+        publish("shown", "1", "2", "3", "4", "5", "6");
+
+        assertThat(confirmTwice("move", "'to': 'sent', 'limit': 2, ", "moved"))
+                .containsExactly(2, 0);
+        assertThat(confirmTwice("discard", "'limit': 2, ", "discarded")).containsExactly(2, 0);
+        assertThat(confirmTwice("purge", "", "purged")).containsExactly(4, 0);
+
+        assertThat(values("/queues/sent")).containsExactly("1", "2");
+        assertThat(values("/queues/shown")).containsExactly("after purge");
+        api.refused(400, "POST", "/queues/shown/purge", "{'bounds': ['all']}");
+    }
+
+    /** Publishes a message between a preview and two confirmations, and returns their counts. */
+    private static List<Integer> confirmTwice(String action, String members, String count)
+            throws Exception {
+        String path = "/queues/shown/" + action;
+        JsonNode bounds = api.post(path, "{" + members + "'preview': true}").path("bounds");
+        publish("shown", "after " + action);
+        String body = "{" + members + "'bounds': " + bounds + "}";
+        return List.of(
+                api.post(path, body).path(count).asInt(), api.post(path, body).path(count).asInt());
+    }
+
+    @Test
+    void confirmationIsRefusedIfAMessageReturnsWithinItsBounds() throws Exception {
+        declare("returning", Map.of());
+        publish("returning", "1", "2", "3");
+        long first = channel.basicGet("returning", false).getEnvelope().getDeliveryTag();
+        long second = channel.basicGet("returning", false).getEnvelope().getDeliveryTag();
+        channel.basicReject(first, true);
+        api.await("/queues/returning", it -> it.path("ready").asInt() == 2);
+        JsonNode bounds = api.post("/queues/returning/purge", "{'preview': true}").path("bounds");
+        channel.basicReject(second, true);
+        api.await("/queues/returning", it -> it.path("ready").asInt() == 3);
+
+        api.refused(409, "POST", "/queues/returning/purge", "{'bounds': " + bounds + "}");
+
+        assertThat(values("/queues/returning")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void brokerRefusesToDeleteAQueueThatHasAnyMessageOrAConsumer() throws Exception {
+        String path = "/topology/queues/delete?ifEmpty=true&ifUnused=true";
+        declare("guarded", Map.of());
+        declare("guarded-log", Map.of("x-queue-type", "stream"));
+        channel.queueBind("guarded", "amq.direct", "guarded");
+        publish("guarded", "unacknowledged");
+        publish("guarded-log", "kept");
+        long tag = channel.basicGet("guarded", false).getEnvelope().getDeliveryTag();
+
+        assertThat(api.refused(409, "POST", path, "{'name': 'guarded'}"))
+                .contains("has 1 messages");
+        assertThat(api.refused(409, "POST", path, "{'name': 'guarded-log'}"))
+                .contains("has 1 messages");
+        channel.basicAck(tag, false);
+        String consumer = channel.basicConsume("guarded", true, (_, _) -> {}, _ -> {});
+        assertThat(api.command(1, "queue", "delete", "guarded"))
+                .contains("has consumers", "--force");
+        channel.basicCancel(consumer);
+
+        api.command(0, "queue", "delete", "guarded");
+        assertThat(api.get("/bindings?queue=guarded").path("bindings")).isEmpty();
+    }
+
+    @Test
     void onlyForceLeavesQueuesToThePolicyOfAnother() {
         String set = "exchange set-policy ";
         api.command(0, (set + "low --pattern ^p- --set max-length=5 --force").split(" "));
@@ -336,6 +504,18 @@ class QueuesTest {
             channel.basicPublish("", queue, null, value.getBytes(UTF_8));
         }
         channel.waitForConfirmsOrDie();
+    }
+
+    private static void publishNumbers(String queue, int count) throws Exception {
+        publish(
+                queue,
+                IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new));
+    }
+
+    private static CompletableFuture<JsonNode> startMove(String from, String to) {
+        return CompletableFuture.supplyAsync(
+                () -> api.post("/queues/" + from + "/move", "{'to': '" + to + "'}"),
+                Thread::startVirtualThread);
     }
 
     /** Returns when they are in the queue of dead letters. */

@@ -13,6 +13,7 @@ import io.mortise.kernel.queue.core.AttachedConsumer;
 import io.mortise.kernel.queue.core.Attachment;
 import io.mortise.kernel.queue.core.ConsumerEndpoint;
 import io.mortise.kernel.queue.core.QueueState;
+import io.mortise.kernel.queue.core.ReadyQueue;
 import io.mortise.kernel.queue.core.Scans;
 import io.mortise.kernel.queue.executor.QueueStateWriter;
 import io.mortise.kernel.queue.reader.QueueReader;
@@ -451,7 +452,82 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                 executor,
                 reply ->
                         reader.upToDate(
-                                () -> complete(reply, new WaitingMessages(this, reader), null)));
+                                () ->
+                                        complete(
+                                                reply,
+                                                new WaitingMessages(
+                                                        this,
+                                                        reader,
+                                                        WaitingMessages.ranges(reader)),
+                                                null)));
+    }
+
+    /** Returns a view of those messages of a preview that are still ready. */
+    public CompletionStage<WaitingMessages> waiting(List<ReadyRange> bounds, Executor executor) {
+        return within(
+                bounds,
+                executor,
+                reply -> complete(reply, new WaitingMessages(this, reader, bounds), null));
+    }
+
+    /** Returns the ranges of the messages that a purge would drop now. */
+    public CompletionStage<List<ReadyRange>> readyRanges(Executor executor) {
+        return ask(
+                executor,
+                reply ->
+                        reader.upToDate(
+                                () -> complete(reply, WaitingMessages.ranges(reader), null)));
+    }
+
+    /** Drops those messages of a preview that are still ready, and returns their number. */
+    public CompletionStage<Long> purge(List<ReadyRange> bounds, Executor executor) {
+        return within(
+                bounds,
+                executor,
+                reply -> {
+                    long dropped = 0;
+                    for (ReadyRange range : bounds) {
+                        ReadyQueue line = WaitingMessages.line(reader, range);
+                        dropped += line == null ? 0 : line.remove(range.from(), range.to());
+                    }
+                    Long answer = dropped;
+                    state().dispatcher().scheduleDispatchIfWaiting();
+                    writer().whenDurable(it -> complete(reply, answer, it));
+                });
+    }
+
+    /**
+     * Runs a task in the same step as the check that no range has more than its preview counted.
+     */
+    private <T> CompletionStage<T> within(
+            List<ReadyRange> bounds, Executor executor, Task<T> task) {
+        return ask(
+                executor,
+                reply ->
+                        reader.upToDate(
+                                () -> {
+                                    Refusal refusal =
+                                            bounds.stream().anyMatch(this::hasGrown)
+                                                    ? outdatedPreview()
+                                                    : gone();
+                                    if (refusal == null) {
+                                        task.run(reply);
+                                    } else {
+                                        reply.refuse(refusal);
+                                    }
+                                }));
+    }
+
+    private boolean hasGrown(ReadyRange range) {
+        ReadyQueue line = WaitingMessages.line(reader, range);
+        return line != null && line.waiting().count(range.from(), range.to()) > range.ready();
+    }
+
+    private Refusal outdatedPreview() {
+        return new Refusal(
+                Reason.IN_USE,
+                "messages that the preview did not count have become ready in queue '%s'; preview again"
+                        .formatted(spec().name()));
     }
 
     /** Returns the number of its ready, unacknowledged, delayed and dead messages in a topic. */
@@ -505,6 +581,27 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                                         reply.refuse(refusal);
                                     }
                                 }));
+    }
+
+    @Override
+    public CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
+        return ask(executor, reply -> reader.afterAppended(() -> deleteIfDrained(ifUnused, reply)));
+    }
+
+    private void deleteIfDrained(boolean ifUnused, RepliedStage<Long> reply) {
+        QueueCounts counts = reader.statistics().counts();
+        long messages = counts.ready() + counts.inFlight() + counts.delayed() + counts.dead();
+        Refusal gone = gone();
+        if (gone != null) {
+            reply.refuse(gone);
+        } else if (messages > 0 || (ifUnused && counts.consumers() > 0)) {
+            reply.refuse(
+                    Reason.IN_USE,
+                    "queue '%s' has %d messages and %d consumers"
+                            .formatted(spec().name(), messages, counts.consumers()));
+        } else {
+            delete(reply);
+        }
     }
 
     private @Nullable Refusal refusal(boolean ifUnused, boolean ifEmpty) {

@@ -6,6 +6,7 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.backlog.ActiveMessages;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.ReadyQueues;
+import io.mortise.kernel.queue.core.ReadyQueue;
 import io.mortise.kernel.queue.offset.Offsets;
 import io.mortise.kernel.queue.reader.QueueReader;
 import io.mortise.spi.broker.Partition;
@@ -43,30 +44,62 @@ public final class WaitingMessages {
     /** A position in the messages of one partition and priority. */
     public static final class Line {
         private final Partition partition;
-        private final int priority;
-        private final long end;
+        private final ReadyRange range;
         private long next;
 
-        Line(Partition partition, int priority) {
+        Line(Partition partition, ReadyRange range) {
             this.partition = partition;
-            this.priority = priority;
-            this.end = partition.logEndOffset();
+            this.range = range;
+            this.next = range.from();
         }
     }
 
-    /** Must be called on the queue's executor. */
-    WaitingMessages(NamedQueue queue, QueueReader reader) {
+    /**
+     * Covers the ready messages within some ranges. Must be called on the queue's executor.
+     *
+     * @param ranges the result of {@link #ranges}, now or at an earlier time
+     */
+    WaitingMessages(NamedQueue queue, QueueReader reader, List<ReadyRange> ranges) {
         this.queue = queue;
         this.reader = reader;
+        for (ReadyRange range : ranges) {
+            Partition partition = reader.state().executor().partition(range.partition());
+            if (partition != null && line(reader, range) != null) {
+                lines.add(new Line(partition, range));
+            }
+        }
+    }
+
+    /** Returns the ranges of all ready messages. Must be called on the queue's executor. */
+    static List<ReadyRange> ranges(QueueReader reader) {
+        List<ReadyRange> ranges = new ArrayList<>();
         for (Backlog backlog : reader.backlogs().busy()) {
-            Partition partition = reader.state().executor().partition(backlog.key());
             ReadyQueues ready = backlog.active().lines();
-            for (int priority = ready.top(); partition != null && priority >= 0; priority--) {
-                if (!ready.of(priority).isEmpty()) {
-                    lines.add(new Line(partition, priority));
+            for (int priority = ready.top(); priority >= 0; priority--) {
+                Offsets offsets = ready.of(priority).waiting();
+                if (!offsets.isEmpty()) {
+                    ranges.add(
+                            new ReadyRange(
+                                    backlog.key(),
+                                    priority,
+                                    offsets.next(0),
+                                    offsets.end(),
+                                    offsets.size()));
                 }
             }
         }
+        return ranges;
+    }
+
+    /**
+     * Returns the ready messages of a range's partition and priority, or null if there are none.
+     * Must be called on the queue's executor.
+     */
+    static @Nullable ReadyQueue line(QueueReader reader, ReadyRange range) {
+        Backlog backlog = reader.backlogs().busy(range.partition());
+        return backlog == null || range.priority() > backlog.active().lines().top()
+                ? null
+                : backlog.active().lines().of(range.priority());
     }
 
     /** Returns a cursor for each partition and priority that has messages. */
@@ -83,7 +116,7 @@ public final class WaitingMessages {
                     while (offsets.size() < max && advance(line)) {
                         offsets.add(line.next - 1);
                     }
-                    reply.complete(new Run(line.partition, line.priority, offsets), null);
+                    reply.complete(new Run(line.partition, line.range.priority(), offsets), null);
                 });
     }
 
@@ -108,9 +141,11 @@ public final class WaitingMessages {
     private boolean advance(Line line) {
         ActiveMessages active = active(line.partition);
         long offset =
-                active == null ? -1 : active.lines().of(line.priority).waiting().next(line.next);
-        boolean found = offset >= 0 && offset < line.end;
-        line.next = found ? offset + 1 : line.end;
+                active == null
+                        ? -1
+                        : active.lines().of(line.range.priority()).waiting().next(line.next);
+        boolean found = offset >= 0 && offset < line.range.to();
+        line.next = found ? offset + 1 : line.range.to();
         return found;
     }
 
@@ -123,24 +158,31 @@ public final class WaitingMessages {
      * Removes messages from the queue as if they were acknowledged. Messages that have been
      * delivered in the meantime stay with their consumers.
      *
-     * @return a stage that completes once the removal is durable
+     * @return the number of removed messages, once the removal is durable
      */
-    public CompletionStage<Void> acknowledge(List<Run> runs) {
-        return queue.<Void>ask(
+    public CompletionStage<Long> acknowledge(List<Run> runs) {
+        return queue.ask(
                 Runnable::run,
                 reply -> {
-                    runs.forEach(this::acknowledge);
+                    long removed = 0;
+                    for (Run run : runs) {
+                        removed += acknowledge(run);
+                    }
+                    Long answer = removed;
                     reader.state().dispatcher().scheduleDispatchIfWaiting();
-                    reader.writer().whenDurable(refusal -> reply.complete(null, refusal));
+                    reader.writer().whenDurable(refusal -> reply.complete(answer, refusal));
                 });
     }
 
-    private void acknowledge(Run run) {
+    private long acknowledge(Run run) {
         ActiveMessages active = active(run.partition());
+        long removed = 0;
         for (long offset : run.offsets()) {
             if (active != null && active.lines().of(run.priority()).remove(offset)) {
                 active.done(offset);
+                removed++;
             }
         }
+        return removed;
     }
 }

@@ -47,6 +47,9 @@ final class GroupReset {
     private final int onlyPartition;
     private final boolean preview;
 
+    /** The positions of the preview that the request confirms, or null. */
+    private final @Nullable List<AdminCall.Body> confirmed;
+
     private GroupReset(AdminCall call, Topics topics, AdminCall.Body body) {
         this.call = call;
         this.topics = topics;
@@ -56,6 +59,10 @@ final class GroupReset {
         this.onlyTopic = body.optional("topic");
         this.onlyPartition = body.integer("partition", -1);
         this.preview = body.flag("preview");
+        this.confirmed =
+                body.has("positions")
+                        ? body.objects("positions", "topic", "partition", "from", "to", "lag")
+                        : null;
     }
 
     /**
@@ -64,7 +71,8 @@ final class GroupReset {
      */
     static GroupReset of(AdminCall call, Topics topics) {
         AdminCall.Body body =
-                call.body("to", "timestamp", "offset", "topic", "partition", "preview");
+                call.body(
+                        "to", "timestamp", "offset", "topic", "partition", "positions", "preview");
         if (!body.has("to")) {
             throw AdminCall.invalid("'to' is missing: use earliest, latest, time or offset");
         }
@@ -102,7 +110,9 @@ final class GroupReset {
                                 now.computeIfAbsent(it.topic(), _ -> new TreeMap<>())
                                         .put(it.partition(), it.offset()));
         List<Move> moves = new ArrayList<>();
-        if (onlyTopic == null) {
+        if (confirmed != null) {
+            confirmed.forEach(it -> moves.add(confirmedMove(it, now)));
+        } else if (onlyTopic == null) {
             now.forEach(
                     (name, offsets) -> {
                         Topic topic = readable(name);
@@ -111,11 +121,7 @@ final class GroupReset {
                         }
                     });
         } else {
-            Topic topic = readable(onlyTopic);
-            if (topic == null) {
-                throw new RefusedException(
-                        Reason.UNKNOWN_TOPIC, "there is no topic '" + onlyTopic + "'");
-            }
+            Topic topic = existing(onlyTopic);
             Map<Integer, Long> offsets = now.getOrDefault(onlyTopic, Map.of());
             IntStream indexes =
                     onlyPartition < 0
@@ -130,12 +136,37 @@ final class GroupReset {
         return moves;
     }
 
+    /** Refuses to skip records that the group had already passed at the time of the preview. */
+    private Move confirmedMove(AdminCall.Body shown, Map<String, Map<Integer, Long>> now) {
+        Topic topic = existing(shown.text("topic"));
+        int index = shown.integer("partition", -1);
+        long to = shown.number("to", -1);
+        if (index < 0 || to < 0) {
+            throw AdminCall.invalid("each of 'positions' needs 'partition' and 'to', 0 or more");
+        }
+        Long from = now.getOrDefault(topic.name(), Map.of()).get(index);
+        if (from != null && from < Math.min(to, shown.number("from", to))) {
+            throw new RefusedException(
+                    Reason.IN_USE,
+                    "the group's offset in %s-%d is now %d, so the reset would skip more than its preview; preview again"
+                            .formatted(topic.name(), index, from));
+        }
+        return moveTo(partition(topic, index), from, to);
+    }
+
+    private Topic existing(String name) {
+        Topic topic = readable(name);
+        if (topic == null) {
+            throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
+        }
+        return topic;
+    }
+
     private @Nullable Topic readable(String name) {
         call.require(Operation.READ, ResourceType.TOPIC, name);
         return topics.find(call.tenant(), name);
     }
 
-    /** Clamps an offset outside the log to its start or end, as Kafka's own tool does. */
     private Move move(Topic topic, int index, @Nullable Long from) {
         Partition partition = partition(topic, index);
         long wanted =
@@ -148,9 +179,14 @@ final class GroupReset {
                                     .firstEntry()
                                     .getValue();
                 };
+        return moveTo(partition, from, wanted);
+    }
+
+    /** Clamps an offset outside the log to its start or end, as Kafka's own tool does. */
+    private static Move moveTo(Partition partition, @Nullable Long from, long wanted) {
         long end = partition.highWatermark();
         long to = Math.min(Math.max(wanted, partition.logStartOffset()), end);
-        return new Move(topic.name(), index, from, to, end - to);
+        return new Move(partition.topic().name(), partition.index(), from, to, end - to);
     }
 
     private static Partition partition(Topic topic, int index) {

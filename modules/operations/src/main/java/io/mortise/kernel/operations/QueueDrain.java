@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.operations;
 
-import io.mortise.kernel.admin.AdministeredQueue;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.kernel.queue.WaitingMessages.Run;
@@ -20,8 +19,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes waiting messages out of a queue in the order of delivery, to replay, move or discard them.
- * A message is removed only after its copy is durable, so a crash may duplicate messages in flight
+ * Takes waiting messages out of a queue, the oldest first, to replay, move or discard them. A
+ * message is removed only after its copy is durable, so a crash may duplicate messages in flight
  * but loses none. Skipped messages stay in the queue unchanged. Blocks.
  */
 final class QueueDrain {
@@ -43,6 +42,17 @@ final class QueueDrain {
         default boolean hasEnded() {
             return false;
         }
+
+        /** Returns true if a disposed message lives on as a copy. */
+        default boolean copies() {
+            return false;
+        }
+
+        /**
+         * Called when the stages of all messages so far have completed, before these are removed.
+         * If it throws, they stay.
+         */
+        default void endBatch() {}
     }
 
     /** Returns the stage with which a disposal leaves a message in the queue. */
@@ -59,17 +69,17 @@ final class QueueDrain {
     private final Map<String, Long> reasons = new LinkedHashMap<>();
     private long bytesUnderWay;
     private long removed;
+    private long duplicated;
     private long skipped;
 
     /**
-     * Covers only the messages that are waiting now, so a message that comes back meanwhile is not
-     * taken twice.
+     * Covers only the given messages, so one that comes back meanwhile is not taken twice.
      *
      * @param preview true to count the messages without removing them
      */
-    QueueDrain(AdministeredQueue source, MessageBrowser browser, boolean preview) {
+    QueueDrain(WaitingMessages waiting, MessageBrowser browser, boolean preview) {
         this.browser = browser;
-        this.waiting = source.waiting();
+        this.waiting = waiting;
         this.preview = preview;
     }
 
@@ -79,13 +89,15 @@ final class QueueDrain {
      * @param member the name under which the result counts them
      */
     Map<String, Object> run(String member, long limit, long beforeMillis, Disposal disposal) {
-        var scan = new QueueScan(waiting, browser);
+        var scan = QueueScan.oldestFirst(waiting, browser);
+        var bounds = new PreviewBounds();
         while (removed < limit && !disposal.hasEnded()) {
             List<Run> runs = scan.next((int) Math.min(MAX_UNDER_WAY, limit - removed));
             if (runs.isEmpty()) {
                 break;
             }
             for (Run run : runs) {
+                bounds.add(run);
                 browser.pick(
                         run.partition(),
                         run.offsets(),
@@ -96,12 +108,18 @@ final class QueueDrain {
                             return true;
                         });
             }
-            settle();
+            settle(disposal);
         }
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put(member, removed);
         answer.put("skipped", skipped);
         answer.put("skippedBecause", reasons);
+        if (duplicated > 0) {
+            answer.put("duplicated", duplicated);
+        }
+        if (preview) {
+            answer.put("bounds", bounds.texts());
+        }
         return answer;
     }
 
@@ -110,12 +128,12 @@ final class QueueDrain {
                 new Sent(run, message.offset(), disposal.dispose(message).toCompletableFuture()));
         bytesUnderWay += message.payload().readableBytes();
         if (bytesUnderWay >= MAX_BYTES_UNDER_WAY) {
-            settle();
+            settle(disposal);
         }
     }
 
     /** Waits until the copies are durable, then removes the originals from the queue. */
-    private void settle() {
+    private void settle(Disposal disposal) {
         List<Run> done = new ArrayList<>();
         for (Sent sent : underWay) {
             if (arrived(sent)) {
@@ -124,10 +142,13 @@ final class QueueDrain {
         }
         underWay.clear();
         bytesUnderWay = 0;
-        if (!done.isEmpty() && !preview) {
-            waiting.acknowledge(done).toCompletableFuture().join();
-        }
-        removed += done.size();
+        disposal.endBatch();
+        long taken =
+                done.isEmpty() || preview
+                        ? done.size()
+                        : waiting.acknowledge(done).toCompletableFuture().join();
+        removed += disposal.copies() ? done.size() : taken;
+        duplicated += disposal.copies() ? done.size() - taken : 0;
     }
 
     private boolean arrived(Sent sent) {

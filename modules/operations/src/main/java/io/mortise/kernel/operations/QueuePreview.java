@@ -62,7 +62,7 @@ final class QueuePreview {
 
     /** Returns the messages in the order of delivery. */
     List<Map<String, Object>> rows() {
-        var scan = new QueueScan(queue.waiting(), browser);
+        var scan = QueueScan.inDeliveryOrder(queue.waiting(), browser);
         List<Map<String, Object>> rows = new ArrayList<>();
         while (rows.size() < limit && bytes < MAX_BYTES) {
             List<Run> runs = scan.next(limit - rows.size());

@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 
-/** Lists a queue's waiting messages in the order in which consumers would get them. Blocks. */
+/** Lists a queue's waiting messages in one of two orders. Blocks. */
 final class QueueScan {
     /** The maximum number of merge keys that are read ahead, across all lines of the queue. */
     private static final int MAX_BUFFERED = 512;
+
+    private static final Comparator<Position> BY_AGE =
+            Comparator.comparingLong(Position::key).thenComparingLong(Position::offset);
 
     private record Position(Line line, Run run, long offset, long key, boolean isLastRead) {}
 
@@ -28,13 +31,23 @@ final class QueueScan {
     private final MessageBrowser browser;
     private final int lineCount;
     private final ArrayDeque<Line> unread;
-    private final PriorityQueue<Position> buffered =
-            new PriorityQueue<>(
-                    Comparator.<Position>comparingInt(it -> -it.run.priority())
-                            .thenComparingLong(Position::key)
-                            .thenComparingLong(Position::offset));
+    private final PriorityQueue<Position> buffered;
 
-    QueueScan(WaitingMessages waiting, MessageBrowser browser) {
+    /** Lists the messages in the order in which consumers would get them. */
+    static QueueScan inDeliveryOrder(WaitingMessages waiting, MessageBrowser browser) {
+        return new QueueScan(
+                waiting,
+                browser,
+                Comparator.<Position>comparingInt(it -> -it.run.priority()).thenComparing(BY_AGE));
+    }
+
+    /** Lists the messages in the order of their arrival, whatever their priorities. */
+    static QueueScan oldestFirst(WaitingMessages waiting, MessageBrowser browser) {
+        return new QueueScan(waiting, browser, BY_AGE);
+    }
+
+    private QueueScan(WaitingMessages waiting, MessageBrowser browser, Comparator<Position> order) {
+        this.buffered = new PriorityQueue<>(order);
         this.waiting = waiting;
         this.browser = browser;
         this.unread = new ArrayDeque<>(waiting.lines());

@@ -157,7 +157,16 @@ final class TopologyRoutes {
         TopologyKind kind = TopologyKind.of(call);
         TopologyObject object = kind.readIdentity(call.body(kind.members()));
         requireChange(call, object);
-        return Map.of("changed", topology().delete(actor(call), object));
+        AdminCall.Query query = call.query("ifEmpty", "ifUnused");
+        var actor = new Actor(call.principal(), call.rights().host());
+        if (query.flag("ifEmpty") && object instanceof QueueObject queue) {
+            return Map.of(
+                    "changed",
+                    topology().deleteIfDrained(actor, queue.name(), query.flag("ifUnused")));
+        } else if (query.flag("ifEmpty") || query.flag("ifUnused")) {
+            throw AdminCall.invalid("'ifEmpty' applies only to queues, and 'ifUnused' needs it");
+        }
+        return Map.of("changed", topology().delete(actor, object));
     }
 
     private Object validate(AdminCall call) {

@@ -821,7 +821,7 @@ paths:
       operationId: replayQueue
       tags: [queues]
       summary: Move a queue's dead letters back to their original queues
-      description: A dead letter is removed once its copy is durable. Needs `read` on this queue and `write` on the original queues.
+      description: A dead letter is removed once its copy is durable, and stays if its queue is full. Needs `read` on this queue and `write` on the original queues.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         content:
@@ -840,6 +840,7 @@ paths:
                 required: [replayed, skipped, skippedBecause]
                 properties:
                   replayed: {type: integer, format: int64}
+                  duplicated: {type: integer, format: int64, description: 'The copied messages that were delivered or removed here meanwhile. Absent if there are none'}
                   skipped: {type: integer, format: int64, description: The number of messages left in the queue}
                   skippedBecause:
                     type: object
@@ -864,10 +865,11 @@ paths:
               required: [to]
               properties:
                 to: {type: string, description: The name of the other queue}
-                force: {type: boolean, description: 'Also if this queue has consumers, or the other one is not durable or lets messages expire'}
-                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, from the head of the queue'}
+                force: {type: boolean, description: 'Also if this queue has consumers, or the other one is not durable, expires, has a selector or lets messages expire'}
+                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, the oldest first'}
                 before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
                 preview: {type: boolean, description: Count the messages without changing anything}
+                bounds: {$ref: '#/components/schemas/PreviewBounds'}
               additionalProperties: false
       responses:
         '200':
@@ -879,6 +881,8 @@ paths:
                 required: [moved, skipped, skippedBecause]
                 properties:
                   moved: {type: integer, format: int64}
+                  duplicated: {type: integer, format: int64, description: 'The copied messages that were delivered or removed here meanwhile. Absent if there are none'}
+                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
                   skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
                   skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
@@ -889,7 +893,7 @@ paths:
       operationId: discardQueueMessages
       tags: [queues]
       summary: Discard some of the ready messages
-      description: Needs `limit` or `before` unless it is a preview, and the rights of a purge.
+      description: Needs `limit`, `before` or `bounds` unless it is a preview, and the rights of a purge.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -898,9 +902,10 @@ paths:
             schema:
               type: object
               properties:
-                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, from the head of the queue'}
+                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, the oldest first'}
                 before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
                 preview: {type: boolean, description: Count the messages without changing anything}
+                bounds: {$ref: '#/components/schemas/PreviewBounds'}
               additionalProperties: false
       responses:
         '200':
@@ -912,6 +917,7 @@ paths:
                 required: [discarded, skipped, skippedBecause]
                 properties:
                   discarded: {type: integer, format: int64}
+                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
                   skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
                   skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
@@ -924,10 +930,26 @@ paths:
       summary: Discard the ready messages
       description: Needs `read` on the queue; for a shared subscription also `delete` on the cluster resource `clients`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                preview: {type: boolean, description: Count the messages without changing anything}
+                bounds: {$ref: '#/components/schemas/PreviewBounds'}
+              additionalProperties: false
       responses:
         '200':
           description: OK
-          content: {application/json: {schema: {type: object, required: [purged], properties: {purged: {type: integer, format: int64}}}}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [purged]
+                properties:
+                  purged: {type: integer, format: int64}
+                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
         default: {$ref: '#/components/responses/Refused'}
 
   /exchanges:
@@ -1080,6 +1102,9 @@ paths:
       tags: [queues]
       summary: Delete an object with its messages and bindings
       description: A binding is identified by all its members, and any other object by `name`. Needs the same rights as creating it.
+      parameters:
+        - {name: ifEmpty, in: query, schema: {type: boolean}, description: 'For a queue: refuse with 409 if it has ready, unacknowledged, delayed or dead messages. The check and the deletion are one step'}
+        - {name: ifUnused, in: query, schema: {type: boolean}, description: 'With `ifEmpty`: also refuse if the queue has consumers'}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/TopologyObject'}}}
@@ -1304,6 +1329,12 @@ components:
         behind: {type: integer, format: int64, description: The number of messages waiting for the session}
         behindExact: {type: boolean, description: False if `behind` is a lower bound}
         sharedBacklog: {type: integer, format: int64, description: The number of messages waiting for any member of the session's shared subscriptions}
+    PreviewBounds:
+      type: array
+      items: {type: string}
+      description: >-
+        Identifies the messages that a preview has covered. A request that repeats the preview's members with these bounds takes no other
+        message, even if it is late or sent twice. It is refused with 409 if more messages are ready within the bounds than the preview counted.
     GroupTarget:
       type: object
       required: [to]
@@ -1314,6 +1345,21 @@ components:
         topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
         partition: {type: [integer, 'null']}
         preview: {type: boolean, description: Report the result without changing any offset}
+        positions:
+          type: array
+          description: >-
+            The `positions` of a preview. Exactly these offsets are set, instead of computing the target again. Refused with 409 if the group
+            has gone back since, so that more records would be skipped.
+          items:
+            type: object
+            required: [topic, partition, to]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              from: {type: [integer, 'null'], format: int64}
+              to: {type: integer, format: int64}
+              lag: {type: integer, format: int64, description: Ignored}
+            additionalProperties: false
       additionalProperties: false
     GroupMoves:
       type: object

@@ -198,6 +198,16 @@ final class AmqpServer
     }
 
     @Override
+    public long idleExpiryMillis(TenantId tenant, String queue) {
+        return queues.idleExpiryMillis(tenant, queue);
+    }
+
+    @Override
+    public List<String> queuesAfterExpiry(TenantId tenant, String queue, StoredMessage message) {
+        return queues.queuesAfterExpiry(tenant, queue, message);
+    }
+
+    @Override
     public Collection<TenantId> declaredTenants() {
         return exchanges.declaredTenants();
     }
@@ -240,6 +250,11 @@ final class AmqpServer
     @Override
     public boolean delete(Actor actor, TopologyObject object) {
         return topology.delete(actor, object);
+    }
+
+    @Override
+    public boolean deleteIfDrained(Actor actor, String queue, boolean ifUnused) {
+        return topology.deleteIfDrained(actor, queue, ifUnused);
     }
 
     @Override

@@ -111,6 +111,30 @@ public final class Offsets {
         return before - size;
     }
 
+    /** Returns the number of offsets from {@code from} (inclusive) to {@code to} (exclusive). */
+    public long count(long from, long to) {
+        long count = 0;
+        for (Map.Entry<Integer, RoaringBitmap> part : parts.entrySet()) {
+            long base = offset(part.getKey(), 0);
+            long first = Math.max(from - base, 0);
+            long end = Math.min(to - base, PART);
+            count += first < end ? part.getValue().rangeCardinality(first, end) : 0;
+        }
+        return count;
+    }
+
+    /** Returns the offset after the highest one, or 0 if the set is empty. */
+    public long end() {
+        long end = 0;
+        for (Map.Entry<Integer, RoaringBitmap> part : parts.entrySet()) {
+            end =
+                    part.getValue().isEmpty()
+                            ? end
+                            : offset(part.getKey(), part.getValue().last()) + 1;
+        }
+        return end;
+    }
+
     public void clear() {
         parts = Collections.emptySortedMap();
         last = null;

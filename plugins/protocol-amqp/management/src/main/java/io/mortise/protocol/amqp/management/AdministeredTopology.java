@@ -13,7 +13,9 @@ import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.ExchangeDelete;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.codec.method.QueueDelete;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
+import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -128,6 +130,25 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
                                 .join();
             }
         };
+    }
+
+    @Override
+    public boolean deleteIfDrained(Actor actor, String name, boolean ifUnused) {
+        LastingObjects stored = stored(actor.principal().tenant());
+        new TopologyCheck(inside, stored, actor).requireConfigure(name);
+        VirtualHost host = inside.hosts().of(actor.principal().tenant());
+        DeclaredQueue queue = stored.hasQueue(name) ? host.queue(name) : null;
+        if (queue == null) {
+            return false;
+        }
+        translatingErrors(
+                () -> {
+                    // The connection checks that the actor may use the virtual host.
+                    try (InProcessClient _ = connect(actor)) {
+                        host.deleteIfDrained(queue, ifUnused, loop()).toCompletableFuture().join();
+                    }
+                });
+        return true;
     }
 
     @Override

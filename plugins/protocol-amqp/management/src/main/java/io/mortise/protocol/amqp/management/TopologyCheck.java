@@ -312,6 +312,10 @@ final class TopologyCheck {
                                 wanted.definition())));
     }
 
+    void requireConfigure(String queue) {
+        require(Operation.CONFIGURE, ResourceType.QUEUE, queue);
+    }
+
     /** The kernel reserves operator policies for the broker's administrators, in every tenant. */
     void requirePolicymaker(PolicyObject policy) {
         if (!policy.operator()) {

@@ -4,13 +4,19 @@ package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.DeadLetter;
+import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
+import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.mapping.ReplayedLetter;
+import io.mortise.protocol.amqp.mapping.RoutingKeys;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.Unpooled;
@@ -95,6 +101,43 @@ public final class AdministeredQueues implements ProtocolQueues {
     @Override
     public CompletionStage<Void> copy(TenantId tenant, StoredMessage message, String queue) {
         return publish(tenant, queue, ReplayedLetter.unchangedHeaders(message), message);
+    }
+
+    @Override
+    public long idleExpiryMillis(TenantId tenant, String name) {
+        DeclaredQueue queue = hosts.of(tenant).queue(DeclaredQueue.clientsName(name));
+        return queue == null ? -1 : queue.settings().expiresMillis();
+    }
+
+    @Override
+    public List<String> queuesAfterExpiry(TenantId tenant, String name, StoredMessage message) {
+        VirtualHost host = hosts.of(tenant);
+        DeclaredQueue queue = host.queue(DeclaredQueue.clientsName(name));
+        DeadLetterTarget target = queue == null ? null : queue.settings().deadLetters();
+        if (queue == null || target == null) {
+            return List.of();
+        } else if (!target.exchange().equals(Exchange.DEFAULT)
+                && host.table().exchange(target.exchange()) == null) {
+            return List.of();
+        }
+        var mapping = new OutboundMapping();
+        mapping.load(message);
+        DeadLetter letter =
+                DeadLetter.of(
+                        mapping,
+                        message,
+                        queue.name(),
+                        DeathReason.EXPIRED,
+                        target.routingKey(),
+                        0);
+        RoutingKeys keys = letter.keys();
+        return host
+                .route(target.exchange(), keys.all().getFirst(), keys.more(), letter.properties())
+                .queues()
+                .stream()
+                .filter(it -> !Deaths.isCycle(letter.properties().headers(), it))
+                .map(DeclaredQueue::brokersName)
+                .toList();
     }
 
     private CompletionStage<Void> publish(

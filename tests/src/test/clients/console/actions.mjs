@@ -86,7 +86,7 @@ export async function resetGroup() {
   await press("Preview", dialog);
   await see("78", row("numbers", dialog));
   await tileShows("Lag", "20");
-  await submit("Reset offsets", "Reset the offsets");
+  await submit("Reset offsets", "Reset the offsets of counting at 42, with a lag of 78");
   await tileShows("Lag", "78");
 }
 
@@ -105,8 +105,24 @@ export async function replayAndPurge(deadLetters) {
   await press("Replay dead letters");
   await fill({ "At most": "2" });
   await submit("Replay", "Replayed 2 messages");
+  await press("Discard some");
+  await page.keyboard.press("Enter");
+  const discard = button(`Discard ${deadLetters - 2} messages`, dialog);
+  await discard.waitFor();
+  const repeated = page.waitForResponse(/\/discard/);
+  await page.keyboard.press("Enter");
+  assert.equal((await repeated).request().postDataJSON().preview, true);
+  await fill({ "At most": "1" });
+  await press("Preview", dialog);
+  await button("Discard 1 message", dialog).waitFor();
+  await accessible();
+  // The broker acts, but its answer is lost.
+  await page.route(/\/discard/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await press("Discard 1 message", dialog);
+  await see("does not answer", dialog);
+  await submit("Discard 1 message", "Discarded 0 messages; 1 had left the queue already");
   await press("Purge");
-  await submit("Purge queue", `Purged ${deadLetters - 2} messages`);
+  await submit("Purge queue", `Purged ${deadLetters - 3} messages`);
   await see("No message is ready");
   await open("queues/invoices");
   await tileShows("Ready", "2");

@@ -40,8 +40,10 @@ export async function declare(kind: Kind, object: TopologyObject, label: string)
   return changed ? `Created ${label}` : `The ${label} exists already`;
 }
 
-export async function remove(kind: Kind, object: TopologyObject, label: string): Promise<string> {
-  const { changed } = await change<Answer<"deleteTopologyObject">>("POST", `/topology/${kind}/delete`, object);
+export async function remove(kind: Kind, object: TopologyObject, label: string, ifEmpty?: true): Promise<string> {
+  const { changed } = await change<Answer<"deleteTopologyObject">>("POST", `/topology/${kind}/delete`, object, {
+    ifEmpty,
+  });
   if (!changed) throw new Error(`The ${label} was not deleted. ${OF_CLIENTS}`);
   return `Deleted ${label}`;
 }

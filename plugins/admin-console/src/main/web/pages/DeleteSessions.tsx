@@ -27,16 +27,19 @@ export function DeleteSessions() {
   };
   const of = JSON.stringify(filter);
   const preview = counted?.of === of ? counted : undefined;
-  const submit = async () => {
-    if (!preview) {
-      setCounted({ ...(await request<Preview>("POST", "/sessions/delete", { ...filter, dryRun: true })), of });
-      return;
-    }
+  const show = async () =>
+    setCounted({ ...(await request<Preview>("POST", "/sessions/delete", { ...filter, dryRun: true })), of });
+  const run = async () => {
     const { sessions } = await change<{ sessions: number }>("POST", "/sessions/delete", filter);
     return `Deleted ${plural(sessions, "session")}`;
   };
   return (
-    <FormDialog title="Delete sessions" action={preview ? "Delete" : "Count"} danger={!!preview} onSubmit={submit}>
+    <FormDialog
+      title="Delete sessions"
+      action="Count"
+      onSubmit={show}
+      confirmation={preview && { action: "Delete", danger: true, run }}
+    >
       <p>The sessions that meet all conditions lose their subscriptions and the messages that wait for them.</p>
       <Input label="Client id" hint="* matches any text and ? one character, as in pump-*." {...field("pattern")} />
       <Input label="User" {...field("user")} />

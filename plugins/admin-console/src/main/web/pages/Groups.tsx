@@ -244,27 +244,36 @@ function Reset({ group }: { group?: Details }) {
   });
   const [preview, setPreview] = useState<{ of: object; positions: Move[] }>();
   const moves = preview?.of === form ? preview.positions : undefined;
-  const submit = async () => {
-    const resource = group ? path`/groups/${form.name}/reset` : path`/groups/${form.name}/create`;
-    const query = { protocol: form.protocol };
-    const body = {
-      to: form.to,
-      timestamp: form.to === "time" ? new Date(form.time).getTime() : undefined,
-      offset: form.to === "offset" ? Number(form.offset) : undefined,
-      topic: form.topic || undefined,
-      partition: form.topic && form.partition ? Number(form.partition) : undefined,
-    };
-    if (!moves)
-      return setPreview({
-        of: form,
-        ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true }, query)),
-      });
-    await change("POST", resource, { ...body, preview: false }, query);
-    return group ? `Reset the offsets of ${form.name}` : `Created group ${form.name}`;
+  const resource = group ? path`/groups/${form.name}/reset` : path`/groups/${form.name}/create`;
+  const query = { protocol: form.protocol };
+  const body = {
+    to: form.to,
+    timestamp: form.to === "time" ? new Date(form.time).getTime() : undefined,
+    offset: form.to === "offset" ? Number(form.offset) : undefined,
+    topic: form.topic || undefined,
+    partition: form.topic && form.partition ? Number(form.partition) : undefined,
+  };
+  const show = async () =>
+    setPreview({
+      of: form,
+      ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true }, query)),
+    });
+  const run = async () => {
+    const { positions } = await change<{ positions: Move[] }>("POST", resource, { ...body, positions: moves }, query);
+    const where =
+      positions.length === 1 ? `at ${count(positions[0].to)}` : `in ${plural(positions.length, "partition")}`;
+    const lag = count(positions.reduce((sum, it) => sum + it.lag, 0));
+    return `${group ? "Reset the offsets of" : "Created group"} ${form.name} ${where}, with a lag of ${lag}`;
   };
   const title = group ? "Reset offsets" : "Create group";
   return (
-    <FormDialog title={title} wide action={moves ? title : "Preview"} danger={!!moves && !!group} onSubmit={submit}>
+    <FormDialog
+      title={title}
+      wide
+      action="Preview"
+      onSubmit={show}
+      confirmation={moves && { action: title, danger: !!group, run }}
+    >
       {!group && (
         <div class="field-row">
           <Input label="Name" required {...field("name")} />

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path } from "../api/client";
+import { change, path, request } from "../api/client";
 import { useResource } from "../api/hooks";
 import { LISTED_VALUE_BYTES } from "../api/messages";
 import { actsAs } from "../api/session";
@@ -16,6 +16,7 @@ import { Await, Badge, Card, Empty, Facts, Page, Tile } from "../ui/layout";
 import { GROWTH_COLUMN, History, NoProgress, RATE_COLUMNS } from "../ui/rates";
 import { PAGE_ROWS, RemoteList } from "../ui/tables";
 import { Ago, Text } from "../ui/Text";
+import { toastFailure } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ExportMessages, MessageTable } from "./MessageTable";
 import { QueueConsumers } from "./QueueConsumers";
@@ -95,7 +96,9 @@ export function Queue({ name }: { name: string }) {
     valueBytes: LISTED_VALUE_BYTES,
   });
   const messages = first.data?.messages ?? [];
-  const purge = () =>
+  const purge = async () => {
+    const resource = path`/queues/${name}/purge`;
+    const { purged, bounds } = await request<Answer<"purgeQueue">>("POST", resource, { preview: true });
     confirm(
       "Purge queue",
       <>
@@ -103,13 +106,14 @@ export function Queue({ name }: { name: string }) {
         <b>
           <Text value={clientsQueueName(name)} />
         </b>
-        , now {count(loaded.data!.ready)}, are removed without being delivered.
+        , now {count(purged)}, are removed without being delivered. Later messages stay.
       </>,
       async () => {
-        const { purged } = await change<{ purged: number }>("POST", path`/queues/${name}/purge`);
-        return `Purged ${plural(purged, "message")}`;
+        const done = await change<Answer<"purgeQueue">>("POST", resource, { bounds });
+        return `Purged ${plural(done.purged, "message")}`;
       },
     );
+  };
   const actions = loaded.data && actsAs("operator") && (
     <>
       {isLasting(loaded.data) && (
@@ -126,7 +130,7 @@ export function Queue({ name }: { name: string }) {
             <button onClick={() => openDialog(<TakeMessages queue={name} moves />)}>Move</button>
           )}
           <button onClick={() => openDialog(<TakeMessages queue={name} />)}>Discard some</button>
-          <button class="danger" onClick={purge}>
+          <button class="danger" onClick={() => purge().catch(toastFailure)}>
             Purge
           </button>
         </>

@@ -55,7 +55,7 @@ export function DeleteQueue({ listed }: { listed: Schemas["Queue"] }) {
     const now = await get<Schemas["Queue"]>(path`/queues/${queue.name}`);
     setQueue(now);
     if (messagesIn(now) > 0 && !confirmed) return;
-    const outcome = await remove("queues", { name }, `queue ${name}`);
+    const outcome = await remove("queues", { name }, `queue ${name}`, confirmed ? undefined : true);
     go("queues");
     return outcome;
   };

@@ -14,39 +14,51 @@ import { Text } from "../ui/Text";
 interface Result {
   moved?: number;
   discarded?: number;
+  duplicated?: number;
+  bounds?: string[];
   skipped: number;
   skippedBecause: Record<string, number>;
 }
 
-const taken = (result: Result) => plural(result.moved ?? result.discarded ?? 0, "message");
+const size = (result: Result) => result.moved ?? result.discarded ?? 0;
+const taken = (result: Result) => plural(size(result), "message");
 
 /** Moves or discards ready messages. Nothing happens before the preview of exactly these choices was shown. */
 export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean }) {
   const [form, field] = useForm({ to: "", limit: "", before: "", force: "" });
   const [preview, setPreview] = useState<{ of: object; result: Result }>();
   const result = preview?.of === form ? preview.result : undefined;
-  const submit = async () => {
-    const resource = moves ? path`/queues/${queue}/move` : path`/queues/${queue}/discard`;
-    const body = {
-      to: moves ? brokersQueueName(form.to) : undefined,
-      force: form.force ? true : undefined,
-      limit: form.limit ? Number(form.limit) : undefined,
-      before: form.before ? new Date(form.before).getTime() : undefined,
-    };
-    if (!result) return setPreview({ of: form, result: await request("POST", resource, { ...body, preview: true }) });
-    // No more is taken than was shown.
-    const done = await change<Result>("POST", resource, { ...body, limit: result.moved ?? result.discarded });
-    const stayed = Object.entries(done.skippedBecause).map(([why, n]) => `; ${plural(n, "message")} stayed: ${why}`);
-    return `${moves ? "Moved" : "Discarded"} ${taken(done)}${stayed.join("")}`;
+  const resource = moves ? path`/queues/${queue}/move` : path`/queues/${queue}/discard`;
+  const body = {
+    to: moves ? brokersQueueName(form.to) : undefined,
+    force: form.force ? true : undefined,
+    limit: form.limit ? Number(form.limit) : undefined,
+    before: form.before ? new Date(form.before).getTime() : undefined,
+  };
+  const show = async () =>
+    setPreview({ of: form, result: await request("POST", resource, { ...body, preview: true }) });
+  const take = async (shown: Result) => {
+    // The bounds keep a late or repeated request from taking other messages than those of the preview.
+    const done = await change<Result>("POST", resource, { ...body, limit: size(shown), bounds: shown.bounds });
+    const notes = Object.entries(done.skippedBecause).map(([why, n]) => `${plural(n, "message")} stayed: ${why}`);
+    if (!notes.length && size(done) < size(shown)) notes.push(`${size(shown) - size(done)} had left the queue already`);
+    if (done.duplicated) notes.push(`${done.duplicated} may also have reached a consumer`);
+    return [`${moves ? "Moved" : "Discarded"} ${taken(done)}`, ...notes].join("; ");
   };
   const verb = moves ? "Move" : "Discard";
   return (
     <FormDialog
       title={`${verb} messages`}
-      action={result ? `${verb} ${taken(result)}` : "Preview"}
-      danger={!!result && !moves}
-      disabled={!!result && !(result.moved ?? result.discarded)}
-      onSubmit={submit}
+      action="Preview"
+      onSubmit={show}
+      confirmation={
+        result && {
+          action: `${verb} ${taken(result)}`,
+          danger: !moves,
+          disabled: !size(result),
+          run: () => take(result),
+        }
+      }
     >
       <p>
         Ready messages leave <Named name={clientsQueueName(queue)} />, the oldest first.

@@ -69,13 +69,20 @@ interface FormProps extends DialogProps {
   disabled?: boolean;
   /** Resolves with what to tell the user once the dialog has closed, or with nothing to keep it open. */
   onSubmit: () => Promise<string | void>;
+  /**
+   * The action that a preview offers. It has a button of its own, because the keys and clicks that submit the form
+   * must only repeat the preview.
+   */
+  confirmation?: { action: string; danger?: boolean; disabled?: boolean; run: () => Promise<string | void> };
 }
 
-export function FormDialog({ action, danger, disabled, onSubmit, children, ...dialog }: FormProps) {
+const tone = (danger?: boolean) => (danger ? "danger solid" : "primary");
+
+export function FormDialog({ action, danger, disabled, onSubmit, confirmation, children, ...dialog }: FormProps) {
   const { busy, error, submit } = useSubmit();
-  const run = async () => {
+  const run = (task: FormProps["onSubmit"]) => async () => {
     const shown = current.value;
-    const done = await onSubmit().catch((error: Error) => {
+    const done = await task().catch((error: Error) => {
       // The user may have closed the dialog meanwhile.
       if (current.value === shown) throw error;
       toastFailure(error);
@@ -86,16 +93,28 @@ export function FormDialog({ action, danger, disabled, onSubmit, children, ...di
   };
   return (
     <Dialog {...dialog}>
-      <form class="stack" onSubmit={submit(run)}>
+      <form class="stack" onSubmit={submit(run(onSubmit))}>
         {children}
         <Problem message={error} />
         <div class="actions end">
           <button type="button" class="cancel" onClick={closeDialog}>
             Cancel
           </button>
-          <button class={danger ? "danger solid" : "primary"} disabled={disabled} aria-disabled={busy}>
+          <button class={confirmation ? undefined : tone(danger)} disabled={disabled} aria-disabled={busy}>
             {action}
           </button>
+          {confirmation && (
+            <button
+              type="button"
+              class={tone(confirmation.danger)}
+              disabled={confirmation.disabled}
+              aria-disabled={busy}
+              // The second click of a double click on the preview's button may land here.
+              onClick={(event) => event.detail < 2 && submit(run(confirmation.run))(event)}
+            >
+              {confirmation.action}
+            </button>
+          )}
         </div>
       </form>
     </Dialog>

@@ -35,6 +35,15 @@ public interface Receiver {
         return null;
     }
 
+    /**
+     * Returns true if a message that matches subscriptions with different identifiers is offered
+     * once for each identifier, with the options of its subscriptions. Otherwise it is offered
+     * once, with all identifiers. MQTT 5.0, section 3.3.4, allows both. The result must not change.
+     */
+    default boolean separatesSubscriptions() {
+        return false;
+    }
+
     /** Called after a series of deliveries, so that the connection can flush them. */
     void flush();
 

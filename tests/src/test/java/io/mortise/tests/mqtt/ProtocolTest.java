@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.protocol.mqtt.codec.Acknowledgement;
 import io.mortise.protocol.mqtt.codec.ConnAck;
 import io.mortise.protocol.mqtt.codec.Disconnect;
-import io.mortise.protocol.mqtt.codec.Packet;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
@@ -28,8 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Exchanges that client libraries hide, packet by packet. */
@@ -166,24 +165,80 @@ class ProtocolTest {
     }
 
     @Test
-    void identifiersOfAllMatchingSubscriptionsAreTold() throws IOException {
+    void eachSubscriptionIdentifierGetsItsOwnPacket() throws IOException {
         try (CodecClient client = CodecClient.connectV5(port)) {
             client.open("identifiers", true, 0, Properties.EMPTY);
             client.subscribe("identifiers/+", 0, 11);
             client.subscribe("identifiers/#", 0, 222);
+            client.subscribe("identifiers/a", 0);
             client.publish("identifiers/a", 0, 0, BODY);
-            Set<Long> identifiers = new TreeSet<>();
-            Packet packet = client.receive();
-            while (packet != null) {
-                PropertyCursor cursor = ((Publish) packet).properties().cursor();
-                while (cursor.next()) {
-                    assertThat(cursor.property()).isEqualTo(Property.SUBSCRIPTION_IDENTIFIER);
-                    identifiers.add(cursor.number());
-                }
-                packet = client.receive(300);
-            }
-            assertThat(identifiers).containsExactly(11L, 222L);
+            assertThat(identifiers((Publish) client.receive())).isEmpty();
+            assertThat(identifiers((Publish) client.receive())).containsExactly(11L);
+            assertThat(identifiers((Publish) client.receive())).containsExactly(222L);
+            assertThat(client.receive(300)).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 2", "2, 2"})
+    void packetsOfOneMessageKeepTheWindowAndSurviveAReconnect(int firstQos, int laterQos)
+            throws IOException {
+        String name = "parts" + firstQos + laterQos;
+        Properties window =
+                Properties.builder()
+                        .number(Property.SESSION_EXPIRY_INTERVAL, 60)
+                        .number(Property.RECEIVE_MAXIMUM, 1)
+                        .build();
+        List<String> received = new ArrayList<>();
+        try (CodecClient client = CodecClient.connectV5(port);
+                CodecClient device = CodecClient.connectV5(port)) {
+            client.open(name, true, 0, window);
+            client.subscribe(name + "/#", firstQos, 1);
+            client.subscribe(name + "/+", laterQos, 2);
+            client.subscribe(name + "/a", laterQos, 3);
+            device.open(name + "-device", true, 0, Properties.EMPTY);
+            for (int id = 1; id <= 2; id++) {
+                device.publish(name + "/a", 2, id, new byte[] {(byte) ('0' + id)});
+                assertThat(device.receive()).isInstanceOf(Acknowledgement.class);
+            }
+            received.add(complete(client));
+            assertThat(identifiers((Publish) client.receive())).containsExactly(2L);
+            assertThat(client.receive(100)).as("beyond the Receive Maximum").isNull();
+        }
+        try (CodecClient client = CodecClient.connectV5(port)) {
+            client.open(name, false, 0, window);
+            while (received.size() < 6) {
+                received.add(complete(client));
+            }
+            assertThat(client.receive(100)).isNull();
+        }
+        assertThat(received).containsExactly("1[1]", "1[2]", "1[3]", "2[1]", "2[2]", "2[3]");
+    }
+
+    /**
+     * Receives and acknowledges a message, and returns its payload and subscription identifiers.
+     */
+    private static String complete(CodecClient client) throws IOException {
+        Publish publish = (Publish) client.receive();
+        String text = CodecClient.text(publish) + identifiers(publish);
+        if (publish.qos() == 1) {
+            client.acknowledge(PacketType.PUBACK, publish.packetId());
+        } else {
+            client.acknowledge(PacketType.PUBREC, publish.packetId());
+            assertThat(client.receive()).isInstanceOf(Acknowledgement.class);
+            client.acknowledge(PacketType.PUBCOMP, publish.packetId());
+        }
+        return text;
+    }
+
+    private static List<Long> identifiers(Publish publish) {
+        List<Long> identifiers = new ArrayList<>();
+        PropertyCursor cursor = publish.properties().cursor();
+        while (cursor.next()) {
+            assertThat(cursor.property()).isEqualTo(Property.SUBSCRIPTION_IDENTIFIER);
+            identifiers.add(cursor.number());
+        }
+        return identifiers;
     }
 
     @Test

@@ -95,4 +95,9 @@ final class ThrottledReceiver implements Receiver, PluginResources.Wrapper {
     public Object wrapped() {
         return receiver;
     }
+
+    @Override
+    public boolean separatesSubscriptions() {
+        return receiver.separatesSubscriptions();
+    }
 }

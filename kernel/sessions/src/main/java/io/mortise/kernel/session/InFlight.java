@@ -32,10 +32,11 @@ final class InFlight {
     static final byte RECEIVED = 3;
 
     /**
-     * A flag combined with a state: the message was in flight on an earlier connection and has not
-     * been resent on this one yet.
+     * A flag combined with a state: the message has not been sent on this connection yet, and waits
+     * for room in the window. It was in flight on an earlier connection, or is a further part of
+     * one record.
      */
-    private static final byte EARLIER = 0x10;
+    private static final byte WAITING = 0x10;
 
     private static final int MAX_IDENTIFIER = 65_535;
 
@@ -70,8 +71,8 @@ final class InFlight {
     private int last;
     private int size;
 
-    /** The number of entries that have the {@link #EARLIER} flag. */
-    private int earlier;
+    /** The number of entries that have the {@link #WAITING} flag. */
+    private int waiting;
 
     InFlight(int window) {
         this.window = window;
@@ -83,7 +84,21 @@ final class InFlight {
 
     /** Returns true if the client's Receive Maximum is reached (MQTT 5.0, 4.9). */
     boolean full() {
-        return size - earlier >= window;
+        return size - waiting >= window;
+    }
+
+    /** Returns true if that many identifiers are unused, regardless of the Receive Maximum. */
+    boolean hasFreeIdentifiers(int count) {
+        return size + count <= MAX_IDENTIFIER;
+    }
+
+    /**
+     * Reserves an identifier for a log record that does not count against the window until its
+     * state is set again.
+     */
+    int addWaiting(int qos, PartitionKey partition, RecordView record) {
+        waiting++;
+        return add((byte) (RESERVED | WAITING), qos, partition, record);
     }
 
     /** Adds a log record under the next free identifier and returns that identifier. */
@@ -193,10 +208,10 @@ final class InFlight {
      * window until its state is set again.
      */
     void put(int id, Outbound sent) {
-        byte state = (byte) (sent.state() | EARLIER);
+        byte state = (byte) (sent.state() | WAITING);
         enter(id, state, sent.qos(), sent.partition(), sent.offset());
         visibleAt[find(id)] = sent.place().offset();
-        earlier++;
+        waiting++;
         noted(id);
         if (sent.retained() != null) {
             note(id, sent.retained());
@@ -256,17 +271,17 @@ final class InFlight {
     }
 
     byte state(int slot) {
-        return (byte) (states[slot] & ~EARLIER);
+        return (byte) (states[slot] & ~WAITING);
     }
 
     void state(int slot, byte state) {
-        leaveEarlier(slot);
+        stopWaiting(slot);
         states[slot] = state;
     }
 
-    private void leaveEarlier(int slot) {
-        if ((states[slot] & EARLIER) != 0) {
-            earlier--;
+    private void stopWaiting(int slot) {
+        if ((states[slot] & WAITING) != 0) {
+            waiting--;
         }
     }
 
@@ -275,7 +290,7 @@ final class InFlight {
     }
 
     void remove(int slot) {
-        leaveEarlier(slot);
+        stopWaiting(slot);
         if (retained != null) {
             retained.remove(identifiers[slot]);
         }

@@ -23,13 +23,17 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Sends the messages whose packet identifiers are in the session log, in order and before all
  * others. These are the messages that were in flight on an earlier connection, even if their
  * subscriptions were removed ([MQTT-4.4.0-1], [MQTT-3.10.4-3]), and new QoS 2 messages once their
- * identifiers are durable. Confined to the session's event loop.
+ * identifiers are durable. The {@linkplain Target#parts parts} of a message that could not be sent
+ * with its first one wait here too. Confined to the session's event loop.
  */
 final class NotedDeliveries {
     private static final int[] NO_IDENTIFIERS = {};
@@ -40,14 +44,27 @@ final class NotedDeliveries {
     private static final int MAX_PENDING_BYTES = 64 * 1024;
     private static final int UNCOPIED_BYTES = 1024;
 
-    /** A message to send. {@code fresh} is null for a message of an earlier connection. */
-    private record Entry(int id, Outbound sent, @Nullable Fresh fresh) {}
+    /**
+     * A message to send.
+     *
+     * @param id the packet identifier, or 0 at QoS 0
+     * @param fresh null for a message of an earlier connection
+     * @param laterParts for such a message, how many of the same record and QoS were sent after it
+     */
+    private record Entry(int id, Outbound sent, @Nullable Fresh fresh, int laterParts) {
+        Entry(int id, Outbound sent, Fresh fresh) {
+            this(id, sent, fresh, 0);
+        }
+    }
 
-    /** A QoS 2 message that has never been sent. */
+    /** A message that has never been sent. */
     private static final class Fresh {
         final Target target;
         final @Nullable RecordCopy copy;
         boolean durable;
+
+        /** True for a part that does not count against the window before it is sent. */
+        boolean part;
 
         Fresh(Target target, RecordView record) {
             this.target = target;
@@ -66,6 +83,7 @@ final class NotedDeliveries {
     private long cutOffAtMillis;
     private int pendingBytes;
     private int unsentShared;
+    private int unsentParts;
     private boolean waiting;
     private boolean inside;
 
@@ -77,12 +95,13 @@ final class NotedDeliveries {
 
     /** Restores the messages that were in flight on the previous connection. */
     void takeUp(ResumedState resumed) {
-        resumed.outbound()
-                .forEach(
-                        (id, sent) -> {
-                            inFlight.put(id, sent);
-                            entries.add(new Entry(id, sent, null));
-                        });
+        resumed.outbound().forEach(inFlight::put);
+        Map<Outbound, Integer> counts = new HashMap<>();
+        for (var each : new ArrayList<>(resumed.outbound().entrySet()).reversed()) {
+            Outbound sent = each.getValue();
+            int laterParts = counts.merge(sent.as(InFlight.SENT), 1, Integer::sum) - 1;
+            entries.addFirst(new Entry(each.getKey(), sent, null, laterParts));
+        }
         inFlight.resumeAfter(resumed.lastIdentifier());
         cutOffAtMillis = resumed.cutOffAtMillis();
     }
@@ -91,9 +110,11 @@ final class NotedDeliveries {
         return entries.isEmpty();
     }
 
-    /** Returns true if all messages of earlier connections have been sent again. */
+    /**
+     * Returns true if all messages of earlier connections, and all waiting parts, have been sent.
+     */
     boolean redelivered() {
-        return entries.isEmpty() || entries.element().fresh() != null;
+        return entries.isEmpty() || (entries.element().fresh() != null && unsentParts == 0);
     }
 
     /**
@@ -112,8 +133,13 @@ final class NotedDeliveries {
                         new Outbound(InFlight.RESERVED, 2, partition, record.position()),
                         fresh));
         pendingBytes += fresh.sizeBytes();
+        note(id, 2, partition, record, fresh);
+        return true;
+    }
+
+    private void note(int id, int qos, PartitionKey partition, RecordView record, Fresh fresh) {
         journal.note(
-                SessionEvents.outbound(id, InFlight.SENT, 2, partition, record.position()),
+                SessionEvents.outbound(id, InFlight.SENT, qos, partition, record.position()),
                 refusal -> {
                     if (refusal == null) {
                         fresh.durable = true;
@@ -122,12 +148,37 @@ final class NotedDeliveries {
                         session.fail(refusal);
                     }
                 });
-        return true;
+    }
+
+    /**
+     * Adds a part of a message whose other parts have been accepted, even if the window is full.
+     *
+     * @param recorded whether the identifier must be durable before the part is sent
+     */
+    void addPart(
+            PartitionKey partition, RecordView record, Target part, int qos, boolean recorded) {
+        int id = qos == 0 ? 0 : inFlight.addWaiting(qos, partition, record);
+        var fresh = new Fresh(part, record);
+        fresh.part = true;
+        fresh.durable = !recorded;
+        entries.add(
+                new Entry(
+                        id,
+                        new Outbound(InFlight.RESERVED, qos, partition, record.position()),
+                        fresh));
+        pendingBytes += fresh.sizeBytes();
+        unsentParts++;
+        if (recorded) {
+            inFlight.noted(id);
+            note(id, qos, partition, record, fresh);
+        }
+        session.proceed();
     }
 
     /** Returns true if another QoS 2 message can be added now. */
     boolean hasRoom() {
-        return !inFlight.full() && pendingBytes < MAX_PENDING_BYTES;
+        // A message behind a waiting part could take the room in the window that the part needs.
+        return !inFlight.full() && pendingBytes < MAX_PENDING_BYTES && unsentParts == 0;
     }
 
     /**
@@ -164,6 +215,7 @@ final class NotedDeliveries {
         Entry first = entries.remove();
         Fresh fresh = first.fresh();
         unsentShared -= fresh != null && first.sent().retained() != null ? 1 : 0;
+        unsentParts -= fresh != null && fresh.part ? 1 : 0;
         pendingBytes -= fresh == null ? 0 : fresh.sizeBytes();
     }
 
@@ -172,11 +224,11 @@ final class NotedDeliveries {
         while (!entries.isEmpty() && !waiting && !session.blocked()) {
             Entry entry = entries.element();
             Fresh fresh = entry.fresh();
-            if (inFlight.find(entry.id()) < 0) {
-                removeFirst(); // acknowledged in the meantime
+            if (isAcknowledged(entry)) {
+                removeFirst();
             } else if (entry.sent().state() == InFlight.RECEIVED) {
                 release(entry);
-            } else if (fresh == null ? inFlight.full() : !fresh.durable) {
+            } else if (mustWait(entry)) {
                 return;
             } else if (fresh != null && fresh.copy != null) {
                 RecordView view = new RecordView();
@@ -189,6 +241,16 @@ final class NotedDeliveries {
         }
     }
 
+    private boolean isAcknowledged(Entry entry) {
+        return entry.id() != 0 && inFlight.find(entry.id()) < 0;
+    }
+
+    private boolean mustWait(Entry entry) {
+        Fresh fresh = entry.fresh();
+        boolean needsRoom = fresh == null || (fresh.part && entry.id() != 0);
+        return (needsRoom && inFlight.full()) || (fresh != null && !fresh.durable);
+    }
+
     /**
      * Finishes a message that the client already has or may not read, or that no longer exists:
      * sends PUBREL at QoS 2, and otherwise frees the identifier.
@@ -199,7 +261,7 @@ final class NotedDeliveries {
         if (entry.sent().qos() == 2) {
             inFlight.state(slot, InFlight.RECEIVED);
             session.receiver().release(entry.id());
-        } else {
+        } else if (slot >= 0) {
             inFlight.remove(slot);
         }
     }
@@ -285,7 +347,7 @@ final class NotedDeliveries {
         if (session.closed()) {
             return;
         }
-        if (inFlight.find(entry.id()) < 0) {
+        if (isAcknowledged(entry)) {
             removeFirst();
         } else if (record == null || !isStill(entry, record)) {
             release(entry);
@@ -312,7 +374,9 @@ final class NotedDeliveries {
         if (entry.fresh() == null && !mayRead(record)) {
             release(entry);
         } else if (hand(entry, record)) {
-            inFlight.state(inFlight.find(entry.id()), InFlight.SENT);
+            if (entry.id() != 0) {
+                inFlight.state(inFlight.find(entry.id()), InFlight.SENT);
+            }
             removeFirst();
         }
     }
@@ -331,6 +395,9 @@ final class NotedDeliveries {
         Fresh fresh = entry.fresh();
         RetainedPlace place = sent.retained();
         Target target = fresh == null ? currentTarget(place, record) : fresh.target;
+        if (fresh == null && target != null && session.divides(target)) {
+            target = partOf(target, entry, record);
+        }
         boolean asPublished =
                 target != null && target.retainAsPublished() && record.publishedRetained();
         boolean retainFlag = (place != null && !place.shared()) || asPublished;
@@ -341,6 +408,21 @@ final class NotedDeliveries {
                                 || record.timestampMillis() <= cutOffAtMillis);
         session.context().delivery.touched(session);
         return session.hand(record.present(sent.qos(), retainFlag, again, entry.id(), identifiers));
+    }
+
+    /**
+     * Returns the part for which a message of an earlier connection was sent. A client acknowledges
+     * the messages of one QoS in order ([MQTT-4.6.0-2], [MQTT-4.6.0-3]), so those still in flight
+     * are the last parts.
+     */
+    private static Target partOf(Target target, Entry entry, RecordView record) {
+        RetainedPlace retained = entry.sent().retained();
+        List<Target> parts =
+                target.parts().stream()
+                        .filter(it -> Outgoing.quality(record, it) == entry.sent().qos())
+                        .toList();
+        int index = parts.size() - 1 - entry.laterParts();
+        return index < 0 || retained != null ? target : parts.get(index);
     }
 
     /**

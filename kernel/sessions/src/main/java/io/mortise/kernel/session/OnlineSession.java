@@ -447,6 +447,14 @@ final class OnlineSession
 
     @Override
     public void offerUnstored(RecordView record, Target target) {
+        if (outgoing.divides(target)) {
+            target.parts().forEach(part -> handUnstored(record, part));
+        } else {
+            handUnstored(record, target);
+        }
+    }
+
+    private void handUnstored(RecordView record, Target target) {
         if (closed || !started || blocked()) {
             host.counters().droppedQos0.add(1);
             reportSkipped();
@@ -454,6 +462,11 @@ final class OnlineSession
             boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
             hand(record.present(0, retainFlag, false, 0, target.identifiers()));
         }
+    }
+
+    /** See {@link Outgoing#divides}. */
+    boolean divides(Target target) {
+        return outgoing.divides(target);
     }
 
     boolean hand(Delivery delivery) {

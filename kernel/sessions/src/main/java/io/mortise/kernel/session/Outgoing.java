@@ -12,6 +12,8 @@ import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
 
+import java.util.List;
+
 /**
  * Delivers messages to the receiver of one connected session, at their QoS and within its window.
  * Confined to the session's event loop.
@@ -71,7 +73,7 @@ final class Outgoing {
         replaying = now;
     }
 
-    private static int quality(RecordView record, Target target) {
+    static int quality(RecordView record, Target target) {
         return Math.min(record.publishedQos(), target.maximumQos());
     }
 
@@ -82,6 +84,45 @@ final class Outgoing {
      * @return false if the message must wait
      */
     boolean deliver(RecordView record, Target target, Feed feed, boolean again) {
+        return divides(target)
+                ? deliverParts(record, target, feed, again)
+                : deliverOnce(record, target, feed, again);
+    }
+
+    /** Returns true if the receiver gets a delivery for each of the target's parts. */
+    boolean divides(Target target) {
+        return target.isDivisible() && receiver.separatesSubscriptions();
+    }
+
+    /**
+     * Delivers all parts or none, because the session has one position for the record. The parts
+     * that cannot be sent now get their packet identifiers at once, and wait before all later
+     * messages.
+     *
+     * <p>A session that resumes skips a record of which its log has any part. If one part is
+     * recorded there because of QoS 2, so are therefore those with QoS 1.
+     */
+    private boolean deliverParts(RecordView record, Target target, Feed feed, boolean again) {
+        List<Target> parts = target.parts();
+        boolean recorded = journal.kept() && quality(record, target) == 2;
+        if (!inFlight.hasFreeIdentifiers(parts.size()) || (recorded && !noted.hasRoom())) {
+            return false;
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            Target part = parts.get(i);
+            int qos = quality(record, part);
+            boolean taken =
+                    !blocked && !(recorded && qos == 1) && deliverOnce(record, part, feed, again);
+            if (!taken && i == 0 && !recorded) {
+                return false;
+            } else if (!taken) {
+                noted.addPart(feed.key(), record, part, qos, recorded && qos > 0);
+            }
+        }
+        return true;
+    }
+
+    private boolean deliverOnce(RecordView record, Target target, Feed feed, boolean again) {
         int qos = quality(record, target);
         if (qos == 2 && journal.kept()) {
             return noted.add(feed.key(), record, target);

@@ -9,16 +9,22 @@ import io.mortise.spi.broker.Subscription;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
  * A recipient of a message, with the combined options of its matching subscriptions. The message is
- * delivered once, at the highest granted QoS and with all subscription identifiers (MQTT 5.0,
- * 3.3.4).
+ * delivered either once, at the highest granted QoS and with all subscription identifiers, or once
+ * for each of the target's {@linkplain #parts parts} (MQTT 5.0, 3.3.4).
  */
 public final class Target {
     private static final int[] NONE = {};
+
+    /** Limits the packets that one message causes for one session. */
+    private static final int MAX_PARTS = 32;
 
     private final Subscriber subscriber;
     private final List<Subscription> matching;
@@ -27,6 +33,8 @@ public final class Target {
     private final int[] identifiers;
     private final boolean local;
     private final @Nullable Target forOwn;
+    private final boolean divisible;
+    private @Nullable List<Target> parts;
     boolean allowed;
 
     private Target(Subscriber subscriber, List<Subscription> matching, @Nullable Target forOwn) {
@@ -36,11 +44,13 @@ public final class Target {
         int qos = 0;
         boolean keepRetain = false;
         boolean everyLocal = true;
+        boolean differ = false;
         List<Integer> found = new ArrayList<>(0);
         for (Subscription subscription : matching) {
             qos = Math.max(qos, subscription.maximumQos());
             keepRetain |= subscription.retainAsPublished();
             everyLocal &= !subscription.noLocal();
+            differ |= subscription.identifier() != matching.getFirst().identifier();
             if (subscription.identifier() > 0) {
                 found.add(subscription.identifier());
             }
@@ -48,6 +58,7 @@ public final class Target {
         this.maximumQos = qos;
         this.retainAsPublished = keepRetain;
         this.local = everyLocal;
+        this.divisible = differ;
         this.identifiers =
                 found.isEmpty() ? NONE : found.stream().mapToInt(Integer::intValue).toArray();
     }
@@ -66,6 +77,34 @@ public final class Target {
     public @Nullable Target restrictedTo(Predicate<Subscription> test) {
         List<Subscription> passing = matching.stream().filter(test).toList();
         return passing.isEmpty() ? null : of(subscriber, passing);
+    }
+
+    /** Returns true if the subscriptions do not all have the same identifier. */
+    public boolean isDivisible() {
+        return divisible;
+    }
+
+    /**
+     * Returns a target for each subscription identifier, ordered by QoS and then by identifier. The
+     * subscriptions without an identifier form one part, and so do all beyond the limit of parts.
+     */
+    public List<Target> parts() {
+        if (parts == null) {
+            Map<Integer, List<Subscription>> byIdentifier = new TreeMap<>();
+            for (Subscription each : matching) {
+                byIdentifier.computeIfAbsent(each.identifier(), _ -> new ArrayList<>()).add(each);
+            }
+            List<List<Subscription>> groups = new ArrayList<>(byIdentifier.values());
+            while (groups.size() > MAX_PARTS) {
+                groups.get(MAX_PARTS - 1).addAll(groups.removeLast());
+            }
+            parts =
+                    groups.stream()
+                            .map(it -> of(subscriber, it))
+                            .sorted(Comparator.comparingInt(Target::maximumQos))
+                            .toList();
+        }
+        return parts;
     }
 
     /** Returns the subscriber that owns the subscriptions. */

@@ -5,6 +5,8 @@ package io.mortise.protocol.mqtt.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * Validates UTF-8 Encoded Strings (MQTT 5.0, 1.5.4): well formed, without surrogates or U+0000.
  * ASCII is checked eight bytes at a time.
@@ -23,6 +25,28 @@ public final class Utf8 {
             }
         }
         return true;
+    }
+
+    /**
+     * Returns true if the bytes are a valid MQTT string without the control characters and
+     * noncharacters that a receiver may treat as malformed.
+     */
+    public static boolean isPortable(byte[] bytes) {
+        for (byte b : bytes) {
+            if (b < ' ' || b == 0x7F) {
+                return isValid(bytes)
+                        && new String(bytes, StandardCharsets.UTF_8)
+                                .codePoints()
+                                .noneMatch(Utf8::isDisallowed);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isDisallowed(int codePoint) {
+        return Character.isISOControl(codePoint)
+                || (codePoint >= 0xFDD0 && codePoint <= 0xFDEF)
+                || (codePoint & 0xFFFE) == 0xFFFE;
     }
 
     static boolean isValid(ByteBuf bytes, int index, int length) {

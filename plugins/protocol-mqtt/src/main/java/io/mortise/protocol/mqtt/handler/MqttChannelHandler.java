@@ -404,6 +404,12 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         return maxBytes == Integer.MAX_VALUE ? null : DeliveryEncoder.sizeLimit(maxBytes);
     }
 
+    /** Some clients, such as Node-RED, ignore a packet that has several identifiers. */
+    @Override
+    public boolean separatesSubscriptions() {
+        return true;
+    }
+
     @Override
     public boolean deliver(Delivery delivery) {
         boolean taken = handlers.delivery.deliver(connection, delivery);

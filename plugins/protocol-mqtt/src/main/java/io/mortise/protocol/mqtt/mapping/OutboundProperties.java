@@ -18,8 +18,9 @@ import java.util.List;
 
 /**
  * Converts record headers to MQTT 5.0 properties. A header that MQTT cannot represent is skipped
- * and counted, but stays in the log. That is the case if its name or value is not UTF-8, contains
- * U+0000 or exceeds 65535 bytes.
+ * and counted, but stays in the log. That is the case if its name or value is not UTF-8, exceeds
+ * 65535 bytes, or contains a control character or a noncharacter. A receiver may close the
+ * connection at such a character (MQTT 5.0, 1.5.4), and would then never get past the message.
  */
 public final class OutboundProperties {
     private static final int MAX_BYTES = 0xFFFF;
@@ -104,7 +105,7 @@ public final class OutboundProperties {
     }
 
     private static boolean isText(byte[] bytes) {
-        return bytes.length <= MAX_BYTES && Utf8.isValid(bytes);
+        return bytes.length <= MAX_BYTES && Utf8.isPortable(bytes);
     }
 
     private static boolean isTopic(byte[] bytes) {

@@ -141,6 +141,9 @@ class DeliveryTest {
                 List.of(
                         new Header("binary", new byte[] {(byte) 0xFF}),
                         new Header("nul", new byte[] {0}),
+                        new Header("trace", "failed\n\tat Main".getBytes(StandardCharsets.UTF_8)),
+                        new Header("next\u0085line", new byte[0]),
+                        new Header("noncharacter", "\uFFFF".getBytes(StandardCharsets.UTF_8)),
                         new Header("long", new byte[65_536]),
                         new Header("content-type", new byte[] {(byte) 0xFF}),
                         new Header("reply-to", "a/#".getBytes(StandardCharsets.UTF_8)),
@@ -149,7 +152,7 @@ class DeliveryTest {
             client.broker.receiver().deliver(delivery);
             assertThat(describe(client.receive(Publish.class).properties()))
                     .containsExactly("USER_PROPERTY reply-to=a/#", "USER_PROPERTY good=1");
-            assertThat(client.count("headers_skipped")).isEqualTo(4);
+            assertThat(client.count("headers_skipped")).isEqualTo(7);
         }
     }
 

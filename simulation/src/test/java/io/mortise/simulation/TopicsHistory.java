@@ -86,6 +86,8 @@ final class TopicsHistory {
                         durability.name(),
                         "cleanup.policy",
                         "compact",
+                        "segment.ms",
+                        "1",
                         "min.cleanable.dirty.ratio",
                         "0.2",
                         "delete.retention.ms",

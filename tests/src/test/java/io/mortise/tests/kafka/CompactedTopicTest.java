@@ -57,7 +57,7 @@ final class CompactedTopicTest {
         try (var broker = new KafkaBroker(data, CONFIG);
                 var admin = broker.admin();
                 var producer = broker.producer("compression.type", "lz4", "linger.ms", 5)) {
-            create(admin, Map.of("cleanup.policy", "compact"));
+            create(admin, Map.of("cleanup.policy", "compact", "segment.ms", "1"));
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
             long written = 0;
             do {
@@ -83,7 +83,7 @@ final class CompactedTopicTest {
         try (var broker = new KafkaBroker(data, CONFIG);
                 var admin = broker.admin();
                 var producer = broker.producer("linger.ms", 5)) {
-            create(admin, Map.of("cleanup.policy", "compact"));
+            create(admin, Map.of("cleanup.policy", "compact", "segment.ms", "1"));
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
             end = 0;
             do {
@@ -231,8 +231,8 @@ final class CompactedTopicTest {
             logger.setFilter(null);
         }
         assertThat(warnings)
-                .satisfiesExactly(
-                        it -> assertThat(it).contains("'first'", "topics.defaults.partitions"),
-                        it -> assertThat(it).contains("'first'", "min.compaction.lag.ms"));
+                .singleElement()
+                .asString()
+                .contains("'first'", "topics.defaults.partitions");
     }
 }

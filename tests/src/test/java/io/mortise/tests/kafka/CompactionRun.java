@@ -22,7 +22,9 @@ final class CompactionRun implements AutoCloseable {
 
     CompactionRun(Path folder) throws Exception {
         // What is still in the ring is read as it was written.
-        String config = "logs: {compactionCheckSeconds: 1, ringBytes: 1MB}";
+        String config =
+                "{logs: {compactionCheckSeconds: 1, ringBytes: 1MB}, topics: {defaults:"
+                        + " {segment.ms: 1}}}";
         broker = new KafkaBroker(folder.resolve("data"), config);
         String words =
                 """

@@ -52,10 +52,17 @@ class EveryTopicConfigTest {
     private static final long HOUR = TimeUnit.HOURS.toMillis(1);
 
     /** With the default ratio, a record that arrives just after a compaction would stay. */
-    private static final Map<String, String> EAGER = Map.of("min.cleanable.dirty.ratio", "0.01");
+    private static final Map<String, String> EAGER =
+            Map.of("min.cleanable.dirty.ratio", "0.01", "segment.ms", "1");
 
     private static final Map<String, String> COMPACTED =
-            Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01");
+            Map.of(
+                    "cleanup.policy",
+                    "compact",
+                    "min.cleanable.dirty.ratio",
+                    "0.01",
+                    "segment.ms",
+                    "1");
 
     /** With a value other than the default. */
     private static final Map<String, String> WITHOUT_EFFECT =
@@ -230,8 +237,22 @@ class EveryTopicConfigTest {
                 };
         effect("cleanup.policy", "compact", EAGER, thrice, this::count, 1, 3);
         effect("min.compaction.lag.ms", "3600000", COMPACTED, thrice, this::count, 3, 1);
-        effect("min.cleanable.dirty.ratio", "0.01", Map.of(), littleBehindMuch, this::count, 2, 3);
-        effect("max.compaction.lag.ms", "1", Map.of(), littleBehindMuch, this::count, 2, 3);
+        effect(
+                "min.cleanable.dirty.ratio",
+                "0.01",
+                Map.of("segment.ms", "1"),
+                littleBehindMuch,
+                this::count,
+                2,
+                3);
+        effect(
+                "max.compaction.lag.ms",
+                "1",
+                Map.of("segment.ms", "1"),
+                littleBehindMuch,
+                this::count,
+                2,
+                3);
         effect("delete.retention.ms", "1", COMPACTED, tombstone, this::count, 1, 2);
     }
 

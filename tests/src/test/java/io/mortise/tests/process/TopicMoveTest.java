@@ -150,7 +150,7 @@ class TopicMoveTest {
     private List<String> fillCompactedTopic() throws IOException {
         mortise(
                 "topic create states --partitions 1 --config cleanup.policy=compact --config"
-                        + " min.cleanable.dirty.ratio=0");
+                        + " min.cleanable.dirty.ratio=0 --config segment.ms=1");
         try (var producer = producer(Map.of("transactional.id", "states"))) {
             producer.initTransactions();
             for (int i = 0; i < 12; i++) {

@@ -233,6 +233,10 @@ final class ActiveServices {
                 StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         Consumer<ClientSupervisor> serveBrokerNodes = role.lendSessions(sessions, services, quotas);
+        var backlogs =
+                new BacklogRetention(
+                        topics, sessions, queues, quotas::isFull, clock, metrics.kernel());
+        logs.spareBacklogsOf(backlogs);
         CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
         topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
         List<TopicReaders> readers =
@@ -314,6 +318,9 @@ final class ActiveServices {
             service.activate(active);
         }
         LoadService load = node.core().services().find(LoadService.class);
+        if (load != null) {
+            load.watch(backlogs::findings);
+        }
         TopicRoutes.add(admin, topics, protocols, dependents, load == null ? null : load::ratesOf);
         TenantState usage = sessions.tenantState();
         var stateUsage =

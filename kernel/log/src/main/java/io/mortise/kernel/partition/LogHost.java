@@ -6,6 +6,7 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.callback.CallbackDispatchers;
+import io.mortise.kernel.partition.core.BacklogReaders;
 import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.DamagedRanges;
@@ -13,6 +14,7 @@ import io.mortise.kernel.partition.core.DiskGuard;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
+import io.mortise.kernel.partition.core.Readers;
 import io.mortise.kernel.partition.core.RemoteLogs;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.HostedEngine;
@@ -187,6 +189,7 @@ public final class LogHost implements AutoCloseable {
                         commitPolicy,
                         new AtomicReference<>(MemoryBudget.UNLIMITED),
                         new AtomicReference<>(),
+                        new Readers(),
                         replicas == null ? null : replicas.replication());
         this.replicas = replicas;
         this.leadership = leadership;
@@ -325,9 +328,17 @@ public final class LogHost implements AutoCloseable {
         return maintenance.isFrozen();
     }
 
-    /** Suspends retention while the condition is false, because holds may still be missing. */
+    /**
+     * Suspends retention, and the compaction of clients' topics, while the condition is false,
+     * because holds may still be missing.
+     */
     public void retainOnlyWhen(BooleanSupplier condition) {
-        maintenance.retainOnlyWhen(condition);
+        context.readers().setRecovered(condition);
+    }
+
+    /** Has the default retention and compaction spare the backlogs of these readers. */
+    public void spareBacklogsOf(BacklogReaders readers) {
+        context.readers().setBacklogs(readers);
     }
 
     /** Reads the free space of all disks, which other programs may have filled. May block. */

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs the periodic work on a host's logs: retention, compaction, the eviction of idle memory, and
@@ -27,7 +27,7 @@ final class LogMaintenance implements Registration {
     private final @Nullable Replicas replicas;
     private final Compactor compactor;
     private final List<Registration> timers;
-    private volatile BooleanSupplier holdsKnown = () -> true;
+    private final BacklogSurveys surveys;
 
     /**
      * Starts the timers.
@@ -43,6 +43,7 @@ final class LogMaintenance implements Registration {
         PartitionOptions options = context.options();
         Scheduler scheduler = context.scheduler();
         this.compactor = new Compactor(context, logs);
+        this.surveys = new BacklogSurveys(context, logs);
         var replay = new ReplayBound(logs, options);
         this.timers =
                 List.of(
@@ -50,12 +51,7 @@ final class LogMaintenance implements Registration {
                                 this::evictIdleChunks, Math.max(1, options.idleNanos() / 2)),
                         scheduler.repeat(replay::enforce, Math.max(1, options.idleNanos() / 3)),
                         scheduler.repeat(this::retain, options.retentionNanos()),
-                        scheduler.repeat(compactor::run, options.compactionNanos()));
-    }
-
-    /** See {@link LogHost#retainOnlyWhen}. */
-    void retainOnlyWhen(BooleanSupplier condition) {
-        holdsKnown = condition;
+                        scheduler.repeat(this::compact, options.compactionNanos()));
     }
 
     boolean isFrozen() {
@@ -78,23 +74,41 @@ final class LogMaintenance implements Registration {
         context.memory().evictIdle(context.clock().nanoTime() - idle);
     }
 
+    private void compact() {
+        compactor.run();
+        if (!surveys.run().isEmpty()) {
+            compactor.run();
+        }
+    }
+
     private void retain() {
         boolean follows = replicas != null && !replicas.isLeader();
-        if (!follows && !holdsKnown.getAsBoolean()) {
+        if (!follows && !context.readers().areRecovered()) {
             return;
         }
         long now = context.clock().wallMillis();
+        forEach(logs, log -> retain(log, follows, now));
+        if (!follows) {
+            forEach(surveys.run(), log -> log.trimming().retain(now));
+        }
+    }
+
+    private void retain(PartitionLog log, boolean follows, long now) {
+        log.state().expireProducers(now - context.options().producerExpiryMillis());
+        if (replicas != null) {
+            log.trimming().deleteBelowStart();
+        }
+        log.tier().local().check();
+        if (!follows) {
+            log.trimming().retain(now); // only the leader knows the holds
+        }
+        log.trimming().shrinkActiveExtent();
+    }
+
+    private static void forEach(Collection<PartitionLog> logs, Consumer<PartitionLog> retention) {
         for (PartitionLog log : logs) {
             try {
-                log.state().expireProducers(now - context.options().producerExpiryMillis());
-                if (replicas != null) {
-                    log.trimming().deleteBelowStart();
-                }
-                log.tier().local().check();
-                if (!follows) {
-                    log.trimming().retain(now); // only the leader knows the holds
-                }
-                log.trimming().shrinkActiveExtent();
+                retention.accept(log);
             } catch (RuntimeException e) {
                 LOG.error(
                         "Cannot apply retention to {}; retrying at the next retention check",

@@ -96,7 +96,9 @@ final class PartitionLog
         this.move = new RecordMove(state, control, trimming.rewrites(), turns, context);
         this.tier = new TieredLog(state, control, trimming, compaction, context);
         this.replica =
-                replicas == null ? null : new Replica(state, control, trimming, context, replicas);
+                replicas == null
+                        ? null
+                        : new Replica(state, control, trimming, compaction, context, replicas);
     }
 
     // Identity and state.

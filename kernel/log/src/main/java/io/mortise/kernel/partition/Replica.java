@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.compaction.LogCompaction;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.Replication.Range;
@@ -30,6 +31,7 @@ public final class Replica {
     private final LogStateMachine log;
     private final LogControl control;
     private final LogTrimming trimming;
+    private final LogCompaction compaction;
     private final CopyReader copyReader;
     private final Replicas replicas;
 
@@ -43,12 +45,14 @@ public final class Replica {
             LogStateMachine log,
             LogControl control,
             LogTrimming trimming,
+            LogCompaction compaction,
             PartitionContext context,
             Replicas replicas) {
         this.log = log;
         this.control = control;
         this.copyReader = new CopyReader(log, control, trimming, context);
         this.trimming = trimming;
+        this.compaction = compaction;
         this.replicas = replicas;
     }
 
@@ -144,6 +148,11 @@ public final class Replica {
         }
         trimming.applyThinning(range, needed);
         return true;
+    }
+
+    /** Applies the offset below which the leader has compacted the log. */
+    public void applyCompaction(long end) {
+        compaction.leaderCompacted(end);
     }
 
     /** Returns the way in which another node reads this replica to copy it. */

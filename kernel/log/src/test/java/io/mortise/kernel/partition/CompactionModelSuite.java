@@ -81,6 +81,7 @@ public abstract class CompactionModelSuite {
                     .with("storage.engine", world.under.provider().name())
                     .with(world.under.levels().getFirst())
                     .with("cleanup.policy", "compact")
+                    .with("segment.ms", "1")
                     .with("min.cleanable.dirty.ratio", "0.3")
                     .with("delete.retention.ms", "60000");
             this.log = world.open(0);

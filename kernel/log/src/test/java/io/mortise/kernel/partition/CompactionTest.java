@@ -14,6 +14,7 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.AppendResult;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tests the compaction of whole logs: which records are kept, when it runs, and which state
@@ -39,7 +41,7 @@ final class CompactionTest {
     private PartitionLog log;
 
     CompactionTest() {
-        world.topic.with("cleanup.policy", "compact");
+        world.topic.with("cleanup.policy", "compact").with("segment.ms", "1");
         log = world.open(0);
     }
 
@@ -157,6 +159,48 @@ final class CompactionTest {
         assertThat(append("d=1").baseOffset()).isEqualTo(5);
         assertThat(world.metrics.count("mortise_partition_compactions_total")).isEqualTo(1);
         assertThat(world.metrics.count("mortise_partition_compacted_bytes_total")).isPositive();
+    }
+
+    @Test
+    void theActiveExtentIsSparedUntilKafkaWouldRollIt() {
+        world.topic.with("segment.ms", "600000");
+        atOnce();
+        for (String record : List.of("a=1", "a=2")) {
+            world.append(log, keyed(world.clock.wallMillis() - DAY_MILLIS, record));
+        }
+        world.settle();
+        later();
+        assertThat(read(0)).hasSize(2);
+        for (int i = 0; i < 8; i++) {
+            later();
+        }
+        assertThat(read(0)).containsExactly("1:a=2");
+    }
+
+    @Test
+    void aStateLogIsCompactedToItsEnd() {
+        world.topic.internal = true;
+        world.topic.with("segment.ms", "604800000");
+        atOnce();
+        append("a=1");
+        append("a=2");
+        later();
+        assertThat(read(0)).containsExactly("1:a=2");
+    }
+
+    @Test
+    void aHoldSparesItsWholeBatchAndAllLaterOnes() {
+        atOnce();
+        append("a=1");
+        append("a=2");
+        append("b=1", "b=2", "b=3");
+        append("a=3");
+        var hold = log.hold(3, RetentionHold.Policy.RESCUE, (_, _, _) -> new CompletableFuture<>());
+        later();
+        assertThat(read(0)).containsExactly("1:a=2", "2:b=1", "3:b=2", "4:b=3", "5:a=3");
+        hold.close();
+        later();
+        assertThat(read(0)).containsExactly("4:b=3", "5:a=3");
     }
 
     @Test
@@ -290,6 +334,8 @@ final class CompactionTest {
 
     @Test
     void aProducerIsKnownThoughItsNewestBatchWasNotWritten() {
+        world.topic.with("max.compaction.lag.ms", "1");
+        atOnce();
         world.append(log, by(9, 0, 0, "a=1"));
         append("a=2");
         assertThat(log.control().snapshots().writeUpTo(2)).isEqualTo(2);

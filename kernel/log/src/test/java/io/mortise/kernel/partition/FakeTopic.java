@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,6 +40,10 @@ final class FakeTopic implements GenerationalTopic {
     private final Map<String, String> configs = new ConcurrentHashMap<>();
     volatile Durability durability = Durability.DISK;
     volatile boolean internal;
+
+    /** The configs that count as defaults although the test has set them. */
+    final Set<String> defaulted = ConcurrentHashMap.newKeySet();
+
     private volatile boolean movesRecords;
 
     /** What it has of partitions. */
@@ -92,7 +97,7 @@ final class FakeTopic implements GenerationalTopic {
 
     @Override
     public boolean chosen(String key) {
-        return configs.containsKey(key);
+        return configs.containsKey(key) && !defaulted.contains(key);
     }
 
     @Override

@@ -469,7 +469,10 @@ final class GenerationsTest {
 
     @Test
     void compactionTakesOldValuesOnBothSides() {
-        world.topic.with("cleanup.policy", "compact").with("min.cleanable.dirty.ratio", "0");
+        world.topic
+                .with("cleanup.policy", "compact")
+                .with("segment.ms", "1")
+                .with("min.cleanable.dirty.ratio", "0");
         PartitionLog log = world.open(0);
         for (int i = 0; i < 3; i++) {
             world.append(log, CompactionTest.keyed(1_000, "k" + i + "=old"));

@@ -282,6 +282,7 @@ final class RecordMoveTest {
     void aCompactedLogKeepsItsGapsAndRevivesNoDeletedKey() {
         world.topic
                 .with("cleanup.policy", "compact")
+                .with("segment.ms", "1")
                 .with("min.cleanable.dirty.ratio", "0")
                 .with("delete.retention.ms", "1");
         world.settle(world.host.reconfigure(world.id(0)));

@@ -17,6 +17,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 @Tag("no-rerun")
 final class ReplicaTest {
     private static final class Node implements Replication {
+        final List<Long> proposedCompactions = new ArrayList<>();
         final HandDriven world = new HandDriven(PartitionOptions.defaults(), this).withEngine();
         final List<String> failures = new ArrayList<>();
         final List<Long> proposedStarts = new ArrayList<>();
@@ -131,6 +133,16 @@ final class ReplicaTest {
 
         @Override
         public void proposeThinning(LogId id, Range range, long[] needed) {}
+
+        @Override
+        public boolean announcesCompactions() {
+            return true;
+        }
+
+        @Override
+        public void proposeCompaction(LogId id, long end) {
+            proposedCompactions.add(end);
+        }
 
         @Override
         public @Nullable String fullDisk() {
@@ -273,6 +285,40 @@ final class ReplicaTest {
         assertThatThrownBy(state::closed)
                 .hasMessageContaining("cannot change from LEADING to DOWN");
         assertThat(state.leaderEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void aFollowerCompactsOnlyAsFarAsItsLeaderHas() {
+        for (Node node : List.of(leader, follower)) {
+            node.world
+                    .topic
+                    .with("cleanup.policy", "compact")
+                    .with("segment.ms", "1")
+                    .with("min.cleanable.dirty.ratio", "0");
+            node.world.settle(node.world.host.reconfigure(node.world.id(0)));
+        }
+        for (int i = 0; i < 4; i++) {
+            ByteBuffer batch =
+                    leader.propose(CompactionTest.keyed(leader.world.clock.wallMillis(), "k=" + i));
+            follower.apply(batch.duplicate());
+            leader.apply(batch);
+        }
+        leader.log.hold(2, RetentionHold.Policy.RESCUE, (_, _, _) -> new CompletableFuture<>());
+        assertThat(offsetsAfterCompaction(leader)).containsExactly(1L, 2L, 3L);
+        assertThat(offsetsAfterCompaction(follower)).containsExactly(0L, 1L, 2L, 3L);
+
+        leader.proposedCompactions.forEach(follower.replica()::applyCompaction);
+
+        assertThat(offsetsAfterCompaction(follower)).containsExactly(1L, 2L, 3L);
+    }
+
+    private static List<Long> offsetsAfterCompaction(Node node) {
+        for (int i = 0; i < 6; i++) {
+            node.world.settle();
+            node.world.scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(16));
+        }
+        node.world.settle();
+        return node.world.read(node.log, 0, Visibility.COMMITTED);
     }
 
     @Test

@@ -57,7 +57,8 @@ enum TopicConfigKey {
             1,
             Long.MAX_VALUE,
             "Milliseconds that records past retention.ms may be kept because their segment has"
-                    + " newer records."),
+                    + " newer records, and after which compaction treats the active segment as"
+                    + " closed."),
     MAX_MESSAGE_BYTES(
             "max.message.bytes",
             "1048588",

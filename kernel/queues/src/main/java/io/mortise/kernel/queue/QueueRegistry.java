@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.lookup.PendingRange;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.count.QueueCounters;
 import io.mortise.kernel.queue.executor.QueueExecutor;
@@ -353,6 +354,18 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             done = done.thenComposeAsync(_ -> each.survey(needs), each.executor()::execute);
         }
         return done.handle((_, failure) -> failure == null && open);
+    }
+
+    /**
+     * Adds what shared subscriptions need to some ranges, which no other thread may use until the
+     * stage completes.
+     */
+    public CompletionStage<Void> surveyGroups(Map<PartitionKey, PendingRange> ranges) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (QueueRetentionHolds each : holds.values()) {
+            done = done.thenRunAsync(() -> each.surveyGroups(ranges), each.executor()::execute);
+        }
+        return done;
     }
 
     /** Returns true if queues may be declared. */

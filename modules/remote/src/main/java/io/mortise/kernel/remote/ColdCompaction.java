@@ -12,6 +12,7 @@ import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.settings.CompactionSettings;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.tiered.RemoteLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -99,9 +100,26 @@ final class ColdCompaction {
                                 || (settings.maxLagMillis() < now
                                         && remote.endOfExpired(now - settings.maxLagMillis(), 0)
                                                 > point.end()));
-        return dirty || horizonPassed
-                ? new ColdCompaction(log, environment, settings, point, end)
+        if (!dirty && !horizonPassed) {
+            return null;
+        }
+        long unheld = unheldEnd(log, remote, point.end(), end);
+        return unheld > point.end() || horizonPassed
+                ? new ColdCompaction(log, environment, settings, point, unheld)
                 : null;
+    }
+
+    /** Returns the end of the batches of a range in which no reader has a record pending. */
+    private static long unheldEnd(TieredLog log, RemoteLog remote, long from, long end)
+            throws IOException {
+        long unheld = end > from ? Math.max(from, log.trimming().compactableBelow(end)) : end;
+        if (unheld == from || unheld == end) {
+            return unheld;
+        }
+        ByteBuffer batch = remote.read(unheld, end, READ_BYTES);
+        return batch.hasRemaining()
+                ? Math.clamp(BatchHeader.baseOffset(batch, batch.position()), from, unheld)
+                : unheld;
     }
 
     /**

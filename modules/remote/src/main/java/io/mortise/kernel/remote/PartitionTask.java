@@ -6,6 +6,7 @@ package io.mortise.kernel.remote;
 import io.mortise.kernel.compaction.CompactionPoint;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.kernel.topic.RetentionMode;
@@ -75,6 +76,7 @@ final class PartitionTask {
     private long confirmedEnd;
 
     private final ColdExpiry expiry = new ColdExpiry();
+    private final ColdExpiry chosenExpiry = new ColdExpiry();
 
     /** The offset up to which records are uploaded even if they do not fill an object. */
     private long dueEnd;
@@ -348,13 +350,16 @@ final class PartitionTask {
                             wantedLocalStart,
                             access.open(id, root).endOfExpired(now - localMillis, 0));
         }
-        long start =
-                expiry.newStart(
-                        access.open(id, root),
-                        root,
-                        log.info().settings(),
-                        log.minimumBytes(root),
-                        now);
+        RemoteLog remote = access.open(id, root);
+        PartitionSettings settings = log.info().settings();
+        long bytes = log.minimumBytes(root);
+        long wanted = expiry.newStart(remote, root, settings, bytes, now);
+        long chosen =
+                wanted > root.start() && settings.defaultRetention()
+                        ? chosenExpiry.newStart(
+                                remote, root, settings.withChosenRetention(), bytes, now)
+                        : wanted;
+        long start = log.trimming().sparingBacklogs(wanted, chosen);
         return advance(done -> log.trimming().expireBelow(start, done));
     }
 

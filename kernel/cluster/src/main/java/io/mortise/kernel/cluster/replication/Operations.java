@@ -21,6 +21,7 @@ final class Operations {
     private static final byte METADATA = 2;
     private static final byte START = 3;
     private static final byte THINNING = 4;
+    private static final byte COMPACTION = 5;
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
     /** Applies operations. Each method returns false if it must be called again later. */
@@ -32,6 +33,8 @@ final class Operations {
         boolean start(Key key, long offset);
 
         boolean thinning(Key key, Range range, long[] needed);
+
+        boolean compaction(Key key, long end);
     }
 
     private Operations() {}
@@ -59,6 +62,10 @@ final class Operations {
         return operation.flip();
     }
 
+    static ByteBuffer compaction(Key key, long end) {
+        return putKey(begin(COMPACTION, KEY_BYTES + Long.BYTES), key).putLong(end).flip();
+    }
+
     private static ByteBuffer begin(byte kind, int payloadBytes) {
         return ByteBuffer.allocate(PREFIX_BYTES + payloadBytes).put(kind).putInt(payloadBytes);
     }
@@ -81,6 +88,7 @@ final class Operations {
                                     getKey(payload),
                                     new Range(payload.getLong(), payload.getLong()),
                                     remainingLongs(payload));
+                    case COMPACTION -> handler.compaction(getKey(payload), payload.getLong());
                     default ->
                             throw new IllegalArgumentException(
                                     "the entry has an operation of the unknown kind "

@@ -71,4 +71,13 @@ final class ReplicaOperations implements Operations.Handler {
         Replica replica = find(key);
         return replica == null || replica.applyThinning(range, needed);
     }
+
+    @Override
+    public boolean compaction(Key key, long end) {
+        Replica replica = find(key);
+        if (replica != null) {
+            replica.applyCompaction(end);
+        }
+        return true;
+    }
 }

@@ -9,6 +9,7 @@ import io.mortise.kernel.cluster.group.GroupStatus;
 import io.mortise.kernel.cluster.group.LocalLogStatus;
 import io.mortise.kernel.cluster.group.LogGapException;
 import io.mortise.kernel.cluster.group.MemberId;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.Replica;
@@ -498,6 +499,16 @@ public final class Replicator implements Replication, AutoCloseable {
     @Override
     public void proposeThinning(LogId id, Range range, long[] needed) {
         submit(Operations.thinning(Key.of(id), range, needed));
+    }
+
+    @Override
+    public boolean announcesCompactions() {
+        return metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS);
+    }
+
+    @Override
+    public void proposeCompaction(LogId id, long end) {
+        submit(Operations.compaction(Key.of(id), end));
     }
 
     private CompletionStage<Void> submit(ByteBuffer operation) {

@@ -104,5 +104,10 @@ public final class UnappliedBatches {
         public boolean thinning(Key key, Range range, long[] needed) {
             return true;
         }
+
+        @Override
+        public boolean compaction(Key key, long end) {
+            return true;
+        }
     }
 }

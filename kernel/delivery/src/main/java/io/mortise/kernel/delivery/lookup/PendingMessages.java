@@ -53,6 +53,11 @@ public final class PendingMessages {
     /** A shared pass reads at most this many records for each subscriber. */
     private static final int SHARED_RECORDS = 256;
 
+    /**
+     * How far a search reads on for the commit of a transaction that has an earlier pending record.
+     */
+    private static final int TRANSACTION_SPAN_OFFSETS = 100_000;
+
     /** The time after which no call waits for the object store any more. */
     private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -137,6 +142,28 @@ public final class PendingMessages {
         }
     }
 
+    /** Adds the first record that any of the queries wants to a range, in one shared pass. */
+    public void findFirst(PendingRange range, Collection<Query> queries) {
+        Partition partition = range.partition();
+        PartitionKey key = PartitionKey.of(partition);
+        long span = range.hasTransactions() ? TRANSACTION_SPAN_OFFSETS : 0;
+        List<Reader> readers = new ArrayList<>();
+        for (Query query : queries) {
+            LogPosition from = query.position(key);
+            if (from != null && from.inTransaction()) {
+                range.addPending(from.within());
+            }
+            if (from != null && from.offset() < range.neededFrom() + span) {
+                query.budgetBytes = budgetBytes;
+                readers.add(
+                        new Reader(query, LogPosition.at(Math.max(from.offset(), range.from()))));
+            }
+        }
+        if (!readers.isEmpty() && !range.isDecided()) {
+            new Scan(partition, readers).findFirst(range, span);
+        }
+    }
+
     private void count(Partition partition, Collection<Query> queries, long max) {
         PartitionKey key = PartitionKey.of(partition);
         long end = partition.highWatermark();
@@ -186,6 +213,9 @@ public final class PendingMessages {
         private final @Nullable Selection selection;
         private final long end;
 
+        /** Receives the offsets of the wanted records, or is null if they are only counted. */
+        private @Nullable PendingRange found;
+
         Scan(Partition partition, List<Reader> all) {
             this.partition = partition;
             this.key = PartitionKey.of(partition);
@@ -224,6 +254,28 @@ public final class PendingMessages {
                 step();
             }
             return true;
+        }
+
+        /**
+         * Reads until no earlier record can be found.
+         *
+         * @param span how many offsets after a record it may become visible
+         */
+        void findFirst(PendingRange range, long span) {
+            found = range;
+            try {
+                while (hasMore()
+                        && order.offset() < range.neededFrom() + span
+                        && !range.isDecided()) {
+                    if (availableBytes() <= 0 || (isCold(order.next()) && coldNanosLeft() == 0)) {
+                        range.addUnknown(order.offset() - span);
+                        return;
+                    }
+                    step();
+                }
+            } catch (RefusedException unreadable) {
+                range.addUnknown(order.offset() - span);
+            }
         }
 
         private boolean isCold(long offset) {
@@ -306,6 +358,10 @@ public final class PendingMessages {
                 budgetBytes -= only == null ? MATCH_COST_BYTES : 0;
                 if (record.visibleAt() >= reader.from.offset() && reader.query.wants(key, record)) {
                     reader.query.count++;
+                    if (found != null) {
+                        found.addPending(record.offset());
+                        break;
+                    }
                 }
             }
             return true;

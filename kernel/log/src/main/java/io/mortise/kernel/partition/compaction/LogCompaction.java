@@ -9,13 +9,12 @@ import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.file.PartitionFiles;
 import io.mortise.kernel.partition.lifecycle.LogControl;
-import io.mortise.kernel.partition.read.SliceBytes;
 import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.settings.CompactionSettings;
 import io.mortise.spi.LogId;
-import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 
@@ -25,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides when one log needs key compaction and tracks the progress. The progress is stored in one
@@ -37,10 +37,13 @@ public final class LogCompaction {
     private static final int VERSION = 1;
 
     /**
-     * How long the ring may still serve records that were compacted away. Compaction reaches the
+     * How long the ring may still serve records that were compacted away. Compaction may reach the
      * end of the log, and a reader that is only moments behind must see every record.
      */
     private static final long MAX_CACHE_GRACE_MILLIS = 30_000;
+
+    /** A replica that has restarted learns the leader's progress within this time. */
+    private static final long ANNOUNCEMENT_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private final LogStateMachine log;
     private final LogControl control;
@@ -49,6 +52,13 @@ public final class LogCompaction {
     private final LogId id;
     private final SmallFile file;
     private @Nullable CompactionPoint point;
+    private final ActiveExtent activeExtent = new ActiveExtent();
+
+    /** The offset below which a leader has compacted this log, as far as this replica knows. */
+    private final AtomicLong leadersEnd = new AtomicLong();
+
+    private long announcedEnd;
+    private long announcedAtMillis;
 
     /** The offset that {@link #catchUp} waits for, or -1 until it is called. */
     private long requiredEnd = -1;
@@ -119,7 +129,8 @@ public final class LogCompaction {
             while (end < stable) {
                 try (var slice = storage.read(end, stable, 1)) {
                     if (slice.sizeInBytes() == 0
-                            || firstTimestamp(slice) > nowMillis - settings.minLagMillis()) {
+                            || ActiveExtent.firstTimestamp(slice)
+                                    > nowMillis - settings.minLagMillis()) {
                         break;
                     }
                     end = slice.nextOffset();
@@ -141,11 +152,6 @@ public final class LogCompaction {
                 || (log.info().isTiered() && !log.info().remoteRoot().isLocalOnly());
     }
 
-    private static long firstTimestamp(LogSlice slice) throws IOException {
-        var first = SliceBytes.of(slice.parts().getFirst());
-        return BatchHeader.maxTimestamp(first, first.position());
-    }
-
     /** Returns the plan of the compaction that is due, or null if none is. */
     public synchronized @Nullable CompactionPlan due(long nowMillis) {
         if (!keepsTombstones()) {
@@ -163,17 +169,106 @@ public final class LogCompaction {
             return null;
         }
         try {
-            CompactionPlan plan =
-                    CompactionPlan.of(storage.extents(), now, settings, stable, nowMillis);
-            if (now.end() < requiredEnd && requiredEnd <= stable) {
-                return new CompactionPlan(now.end(), Math.max(plan.end(), requiredEnd), 1);
+            announce(now, nowMillis);
+            if (now.end() < requiredEnd
+                    && requiredEnd <= stable
+                    && unheldEnd(storage, now, requiredEnd) == requiredEnd) {
+                return new CompactionPlan(now.end(), requiredEnd, 1);
             }
-            boolean released = keptTombstones && !keepsTombstones() && now.end() > now.start();
-            return released || due(plan, now, settings, storage, nowMillis) ? plan : null;
+            CompactionPlan plan =
+                    planIfDue(
+                            storage,
+                            now,
+                            settings,
+                            closedEnd(storage, now, settings, stable, nowMillis),
+                            nowMillis);
+            long end = plan == null ? -1 : unheldEnd(storage, now, plan.end());
+            return plan == null || end == plan.end()
+                    ? plan
+                    : planIfDue(storage, now, settings, end, nowMillis);
         } catch (IOException | RuntimeException e) {
             onFailure(storage, now.start(), e);
             return null;
         }
+    }
+
+    private @Nullable CompactionPlan planIfDue(
+            LogStorage storage,
+            CompactionPoint now,
+            CompactionSettings settings,
+            long end,
+            long nowMillis)
+            throws IOException {
+        CompactionPlan plan = CompactionPlan.of(storage.extents(), now, settings, end, nowMillis);
+        boolean released = keptTombstones && !keepsTombstones() && now.end() > now.start();
+        return released || due(plan, now, settings, storage, nowMillis) ? plan : null;
+    }
+
+    /**
+     * Returns the end of the records that are old enough. The broker's own logs have no readers
+     * that need every value, and a follower goes as far as its leader, which alone knows the
+     * readers.
+     */
+    private long closedEnd(
+            LogStorage storage,
+            CompactionPoint now,
+            CompactionSettings settings,
+            long stable,
+            long nowMillis)
+            throws IOException {
+        Replication replication = context.replication();
+        if (log.info().topic().internal()) {
+            return stable;
+        } else if (replication != null && follows() && replication.announcesCompactions()) {
+            return batchStart(storage, now, Math.min(stable, leadersEnd.get()));
+        }
+        return activeExtent.compactableEnd(storage, settings, now.end(), stable, nowMillis);
+    }
+
+    /** Returns the offset, at most {@code end}, below which no reader has a record pending. */
+    private long unheldEnd(LogStorage storage, CompactionPoint now, long end) throws IOException {
+        long unheld = follows() || end <= now.end() ? end : trimming.compactableBelow(end);
+        return unheld == end ? end : batchStart(storage, now, unheld);
+    }
+
+    /** Returns the start of the batch that has an offset, but at least the compaction point. */
+    private long batchStart(LogStorage storage, CompactionPoint now, long offset)
+            throws IOException {
+        if (offset <= now.end() || offset >= storage.endOffset()) {
+            return Math.max(offset, now.end());
+        }
+        try (LogSlice slice = storage.read(offset, storage.endOffset(), 1)) {
+            return slice.sizeInBytes() == 0
+                    ? offset
+                    : Math.clamp(slice.baseOffset(), now.end(), offset);
+        }
+    }
+
+    private boolean follows() {
+        Replication replication = context.replication();
+        return replication != null && replication.term() == Replication.NO_TERM;
+    }
+
+    /** Tells the followers how far this leader has compacted a client's topic. */
+    private void announce(CompactionPoint reached, long nowMillis) {
+        Replication replication = context.replication();
+        boolean due =
+                reached.end() > announcedEnd || nowMillis - announcedAtMillis > ANNOUNCEMENT_MILLIS;
+        if (due
+                && reached.end() > reached.start()
+                && replication != null
+                && !follows()
+                && !log.info().topic().internal()
+                && replication.announcesCompactions()) {
+            announcedEnd = reached.end();
+            announcedAtMillis = nowMillis;
+            replication.proposeCompaction(id, reached.end());
+        }
+    }
+
+    /** Applies a leader's announcement that it has compacted below an offset. Does not block. */
+    public void leaderCompacted(long end) {
+        leadersEnd.accumulateAndGet(end, Math::max);
     }
 
     private static boolean due(
@@ -199,7 +294,7 @@ public final class LogCompaction {
         }
         try (var slice = storage.read(plan.dirtyFrom(), plan.end(), 1)) {
             return slice.sizeInBytes() > 0
-                    && firstTimestamp(slice) < nowMillis - settings.maxLagMillis();
+                    && ActiveExtent.firstTimestamp(slice) < nowMillis - settings.maxLagMillis();
         }
     }
 
@@ -246,6 +341,7 @@ public final class LogCompaction {
         keptTombstones = kept;
         point = reached;
         file.write(reached.encode());
+        announce(reached, context.clock().wallMillis());
         context.metrics().compactions.add(1);
     }
 

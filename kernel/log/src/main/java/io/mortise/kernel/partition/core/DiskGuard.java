@@ -46,6 +46,7 @@ public final class DiskGuard {
     private final Scheduler scheduler;
 
     private volatile boolean full;
+    private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean closed;
     private volatile @Nullable Failure failure;
     private volatile @Nullable Failure spaceFailure;
@@ -66,6 +67,11 @@ public final class DiskGuard {
 
     public boolean isFull() {
         return full;
+    }
+
+    /** Returns the bytes above the reserve at the last check, or 0 if any member refuses writes. */
+    long freeBytes() {
+        return refusalMessage() == null ? freeBytes : 0;
     }
 
     /**
@@ -138,6 +144,7 @@ public final class DiskGuard {
             LOG.debug("Cannot read the free space of {}", directory, e);
             return 0;
         }
+        freeBytes = bytes;
         update(bytes < 0);
         return bytes;
     }

@@ -246,6 +246,12 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return target == null ? null : target.disk().refusalMessage();
     }
 
+    /** Returns the bytes that the partition's disk can take before it refuses clients. */
+    public long freeDiskBytes() {
+        EngineWriter target = writer;
+        return target == null ? Long.MAX_VALUE : target.disk().freeBytes();
+    }
+
     /** Reads from the ring. Returns null if the read needs the engine. */
     public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
         if (storage == null) {

@@ -39,6 +39,7 @@ public record PartitionContext(
         CommitPolicy commitPolicy,
         AtomicReference<MemoryBudget> budget,
         AtomicReference<@Nullable RemoteLogs> remote,
+        Readers readers,
         @Nullable Replication replication) {
     /** Returns true if this node is a member of a cluster. */
     public boolean isReplicated() {

@@ -60,6 +60,12 @@ public interface Replication {
     /** Proposes that all replicas keep only those batches of a range that have a needed offset. */
     void proposeThinning(LogId id, Range range, long[] needed);
 
+    /** Returns true if all members understand {@link #proposeCompaction}. */
+    boolean announcesCompactions();
+
+    /** Proposes that all replicas may compact a log below an offset. */
+    void proposeCompaction(LogId id, long end);
+
     /** Returns the message for clients if a member of the cluster has a full disk, or null. */
     @Nullable String fullDisk();
 

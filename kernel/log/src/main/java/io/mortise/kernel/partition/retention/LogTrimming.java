@@ -48,6 +48,7 @@ public final class LogTrimming {
     private final LogStateMachine log;
     private final LogControl control;
     private final RetentionHolds holds;
+    private final BacklogHold backlog;
     private final RewriteGate rewrites;
     private final LogId id;
     private final PartitionContext context;
@@ -79,12 +80,44 @@ public final class LogTrimming {
         this.control = control;
         this.context = context;
         this.holds = new RetentionHolds(partition, context, this::deleteExpired);
+        this.backlog = new BacklogHold(partition, log, context.readers(), this::extents);
         this.rewrites = new RewriteGate(context.clock());
         this.id = log.info().logId();
     }
 
     public RetentionHolds holds() {
         return holds;
+    }
+
+    public BacklogHold backlog() {
+        return backlog;
+    }
+
+    /**
+     * Returns the offset, at most {@code wanted}, below which compaction removes no record that a
+     * queue or a backlog reader has pending. Only the leader knows that. The offset may be inside a
+     * batch.
+     */
+    public long compactableBelow(long wanted) {
+        if (log.info().topic().internal()) {
+            return wanted;
+        } else if (!context.readers().areRecovered()) {
+            return 0;
+        }
+        holds.rescue(wanted);
+        return backlog.allowed(holds.allowed(wanted));
+    }
+
+    /**
+     * Returns the start offset, at most {@code wanted}, that spares the backlogs from the default
+     * retention.
+     *
+     * @param chosen the start offset that the topic's chosen limits ask for, which spare nothing
+     */
+    public long sparingBacklogs(long wanted, long chosen) {
+        return wanted <= chosen || !log.info().settings().defaultRetention()
+                ? wanted
+                : Math.max(chosen, backlog.allowed(wanted));
     }
 
     public RewriteGate rewrites() {
@@ -349,7 +382,7 @@ public final class LogTrimming {
 
     /**
      * Deletes the expired records that no hold protects. Returns the start offset that retention
-     * would choose without holds, or -1 if retention does not apply.
+     * would choose without the holds of queues and backups, or -1 if retention does not apply.
      */
     long deleteExpired(long nowMillis) {
         LogStorage open = log.storage();
@@ -358,14 +391,27 @@ public final class LogTrimming {
             return -1;
         }
         long end = Math.min(log.highWatermark(), open.endOffset());
-        long byExtents = Retention.newStart(extents(open), settings, end, nowMillis);
+        List<LogExtent> extents = extents(open);
+        long byExtents = Retention.newStart(extents, settings, end, nowMillis);
         long wanted = Math.min(end, Math.max(byExtents, overdue(open, byExtents, end, nowMillis)));
+        if (wanted > log.logStartOffset()) {
+            wanted =
+                    sparingBacklogs(
+                            wanted,
+                            Retention.newStart(
+                                    extents, settings.withChosenRetention(), end, nowMillis));
+        }
         long offset = holds.allowed(wanted);
         if (offset > log.logStartOffset()) {
             LOG.debug("Retention advances the start offset of log {} to {}", id, offset);
             advanceStart(offset, _ -> {});
         }
         return wanted;
+    }
+
+    private List<LogExtent> extents() {
+        LogStorage open = log.storage();
+        return open == null ? List.of() : extents(open);
     }
 
     /**

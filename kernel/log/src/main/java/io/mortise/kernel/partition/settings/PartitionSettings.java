@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  * @param logAppendTime true if the broker sets the timestamps
  * @param timestampAfterMaxMillis how far in the future a valid timestamp may be
  * @param retentionMillis the maximum age of records, or -1 for no limit
+ * @param defaultRetention true if nobody has chosen that age
  * @param retentionBytes the maximum size of one partition, or -1 for no limit
  * @param retentionRecords the maximum number of records in one partition, or -1 for no limit
  * @param segmentMillis how much longer expired records may be kept if they share an extent with
@@ -38,6 +39,7 @@ public record PartitionSettings(
         boolean logAppendTime,
         long timestampAfterMaxMillis,
         long retentionMillis,
+        boolean defaultRetention,
         long retentionBytes,
         long retentionRecords,
         int segmentBytes,
@@ -65,6 +67,7 @@ public record PartitionSettings(
                 topic.config("message.timestamp.type").equals("LogAppendTime"),
                 Long.parseLong(topic.config("message.timestamp.after.max.ms")),
                 Long.parseLong(topic.config("retention.ms")),
+                !isChosen(topic, "retention.ms"),
                 Long.parseLong(topic.config("retention.bytes")),
                 Long.parseLong(topic.config("retention.records")),
                 Integer.parseInt(topic.config("segment.bytes")),
@@ -79,11 +82,15 @@ public record PartitionSettings(
      * so the topic's limit applies only if it was configured explicitly.
      */
     public static int maxPayloadBytes(Topic topic) {
-        boolean chosen =
-                topic instanceof GenerationalTopic it
-                        ? it.chosen(MAX_MESSAGE_BYTES)
-                        : topic.configs().containsKey(MAX_MESSAGE_BYTES);
-        return chosen ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)) : MAX_BYTES;
+        return isChosen(topic, MAX_MESSAGE_BYTES)
+                ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES))
+                : MAX_BYTES;
+    }
+
+    private static boolean isChosen(Topic topic, String key) {
+        return topic instanceof GenerationalTopic it
+                ? it.chosen(key)
+                : topic.configs().containsKey(key);
     }
 
     /** Returns the generation in which a partition was created. */
@@ -114,11 +121,33 @@ public record PartitionSettings(
                 logAppendTime,
                 Math.min(timestampAfterMaxMillis, MAX_LOCAL_FUTURE_MILLIS),
                 tier.localRetentionMillis(),
+                false,
                 tier.localRetentionBytes(),
                 -1,
                 segmentBytes,
                 segmentMillis,
                 true,
+                compact,
+                linkOwner);
+    }
+
+    /** Returns these settings with only the retention that somebody has chosen. */
+    public PartitionSettings withChosenRetention() {
+        return new PartitionSettings(
+                generation,
+                engine,
+                durability,
+                maxBatchBytes,
+                maxPayloadBytes,
+                logAppendTime,
+                timestampAfterMaxMillis,
+                defaultRetention ? -1 : retentionMillis,
+                false,
+                retentionBytes,
+                retentionRecords,
+                segmentBytes,
+                segmentMillis,
+                delete,
                 compact,
                 linkOwner);
     }

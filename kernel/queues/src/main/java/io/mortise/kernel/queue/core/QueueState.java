@@ -267,6 +267,11 @@ public final class QueueState {
         return !ended && source == null && !spec.name().startsWith("$");
     }
 
+    /** Returns true for the queue of a shared subscription, until it ends. */
+    public boolean isSharedSubscription() {
+        return !ended && source == null && spec.name().startsWith("$");
+    }
+
     /**
      * Returns the offset from which a queue of one partition takes transactional records at once.
      * It takes those below when they commit.

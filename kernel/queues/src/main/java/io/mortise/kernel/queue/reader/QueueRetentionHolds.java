@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue.reader;
 
 import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.lookup.PendingRange;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.Stragglers;
@@ -137,6 +138,30 @@ public final class QueueRetentionHolds implements RetentionHold.Holder {
             }
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Adds what the queues of shared subscriptions, which have no holds, need to some ranges. */
+    public void surveyGroups(Map<PartitionKey, PendingRange> ranges) {
+        for (QueueReader queue : queues) {
+            if (!queue.state().isSharedSubscription()) {
+                continue;
+            }
+            for (Backlog backlog : queue.backlogs().busy()) {
+                PendingRange range = ranges.get(backlog.key());
+                if (range != null) {
+                    range.addPending(new Stragglers(backlog).next(range.from()));
+                    range.addUnknown(unseen(backlog));
+                }
+            }
+            queue.backlogs()
+                    .eachResting(
+                            (key, offset) -> {
+                                PendingRange range = ranges.get(key);
+                                if (range != null) {
+                                    range.addUnknown(offset);
+                                }
+                            });
+        }
     }
 
     /** Accounts for idle queues and for queues that wait for a partition to open. */

@@ -11,13 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Warns when a new topic's defaults make it behave differently for consumers than in Apache Kafka.
- * Each instance logs each warning for the first such topic only. Thread-safe.
+ * Each instance logs the warning for the first such topic only. Thread-safe.
  */
 final class DefaultsWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultsWarnings.class);
 
     private final AtomicBoolean warnedOfPartitions = new AtomicBoolean();
-    private final AtomicBoolean warnedOfCompaction = new AtomicBoolean();
 
     void topicCreated(Topic topic, boolean defaultPartitionCount) {
         if (defaultPartitionCount
@@ -29,15 +28,6 @@ final class DefaultsWarnings {
                         + " order, set topics.defaults.partitions to 1",
                     topic.name(),
                     topic.partitionCount());
-        }
-        if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")
-                && topic.config("min.compaction.lag.ms").equals("0")
-                && !warnedOfCompaction.getAndSet(true)) {
-            LOG.warn(
-                    "Topic '{}' is compacted up to its end; Apache Kafka does not compact the"
-                        + " active segment. If a lagging consumer of such a topic needs every value"
-                        + " of a key, set min.compaction.lag.ms",
-                    topic.name());
         }
     }
 }

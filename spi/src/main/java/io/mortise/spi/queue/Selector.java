@@ -22,6 +22,10 @@ package io.mortise.spi.queue;
  * other messages, {@code JMSCorrelationID}, {@code JMSPriority} and {@code JMSTimestamp} default to
  * the header {@code correlation-id}, to the priority or 4, and to the record's timestamp.
  *
+ * <p>From the broker's feature level 23 on, queues also know the identifier {@code "m.address"},
+ * which is the message's address, and the condition {@code identifier MATCHES 'a/#/+'}. Its pattern
+ * is an address filter in which {@code #} may be any level.
+ *
  * @param text the expression. It is parsed only when it is used, and a queue refuses a filter with
  *     an invalid selector
  */

@@ -82,6 +82,12 @@ public final class HeaderNames {
     public static final String REFUSED_BY = "m.n";
 
     /**
+     * Marks a further record of a message that was stored at several addresses. Subscriptions whose
+     * filter begins with a wildcard skip it, so that they get the message once. The value is empty.
+     */
+    public static final String COPY = "m.C";
+
+    /**
      * The sections of an AMQP 1.0 message apart from the content of its body, which is the record's
      * value.
      */

@@ -47,9 +47,7 @@ final class AmqpPath implements AccessPath {
     @Override
     public void subscribe() throws Exception {
         for (int i = 0; i < filters.size(); i++) {
-            if (bind(ownQueue(i), Names.amqpKey(filters.get(i)))) {
-                stage.topology().bound(ownQueue(i), filters.get(i));
-            }
+            bind(ownQueue(i), Names.amqpKey(filters.get(i)));
         }
         // Most of these keys name no topic, so a denial of the topic for such keys can cover them.
         boolean required = !stage.model().denies(user, "read", Kind.TOPIC, Names.CATCH_ALL);
@@ -170,7 +168,8 @@ final class AmqpPath implements AccessPath {
                     address,
                     model.writeKey(user, address));
         }
-        // The queue "everything" is bound with #, so it stores a copy for each further key.
+        // The queue "everything" is bound with # through an exchange, so it stores a copy for each
+        // further key.
         for (String address : stage.sample(stage.topology().addresses())) {
             String key = Names.amqpKey(address);
             Verdict further = model.writeFurtherKey(user, address);

@@ -40,12 +40,9 @@ final class JmsPath implements AccessPath {
     @Override
     public void subscribe() throws Exception {
         for (String filter : stage.sample(Topology.FILTERS)) {
-            // A leading wildcard would store copies under a queue name that the broker chooses.
-            if (!Names.beginsWithWildcard(filter)) {
-                subscribers.put(
-                        filter,
-                        attempt(() -> jms.createConsumer(jms.createTopic(Names.amqpKey(filter)))));
-            }
+            subscribers.put(
+                    filter,
+                    attempt(() -> jms.createConsumer(jms.createTopic(Names.amqpKey(filter)))));
         }
     }
 

@@ -57,7 +57,7 @@ final class MqttPath implements AccessPath {
         for (var entry : live.entrySet()) {
             check(
                     entry.getKey(),
-                    stage.topology().matching(entry.getKey()),
+                    stage.topology().subscribedBy(entry.getKey()),
                     true,
                     entry.getValue());
         }
@@ -66,12 +66,12 @@ final class MqttPath implements AccessPath {
             String filter = entry.getKey();
             check(
                     "$share/" + filter,
-                    stage.topology().matching(filter),
+                    stage.topology().subscribedBy(filter),
                     !Names.hasWildcard(filter),
                     entry.getValue());
         }
         for (String filter : stage.sample(Topology.FILTERS)) {
-            List<Message> selected = stage.topology().matching(filter);
+            List<Message> selected = stage.topology().subscribedBy(filter);
             if (stage.random().nextBoolean()) {
                 String replay = "$replay/earliest/" + filter;
                 check(replay, selected, true, new Session().subscribe(replay));

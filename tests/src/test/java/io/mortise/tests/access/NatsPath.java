@@ -50,7 +50,8 @@ final class NatsPath implements AccessPath {
         for (int i = 0; i < filters.size(); i++) {
             String id = Integer.toString(i);
             // Unlike MQTT's #, the wildcard > needs at least one token.
-            List<Message> selected = stage.topology().matching(filters.get(i).replace("#", "+/#"));
+            List<Message> selected =
+                    stage.topology().subscribedBy(filters.get(i).replace("#", "+/#"));
             stage.probes()
                     .read(
                             PATH,

@@ -180,7 +180,7 @@ final class TenantOwner implements AutoCloseable {
         channel.exchangeDeclare("hr", "topic", true);
         channel.exchangeDeclare("dlx", "direct", true);
         channel.exchangeDeclare("chat", "direct", false);
-        for (String fanout : List.of("filing", "mirror", "inbound")) {
+        for (String fanout : List.of("filing", "mirror", "all", "inbound")) {
             channel.exchangeDeclare(fanout, "fanout", false);
         }
         channel.queueBind("billing", "orders", "new");
@@ -192,7 +192,8 @@ final class TenantOwner implements AutoCloseable {
         channel.exchangeBind("mirror", "amq.topic", Names.amqpKey(feeds.mirror()));
         channel.queueBind("mirrored", "mirror", "");
         channel.exchangeBind("amq.topic", "inbound", "");
-        channel.queueBind("everything", "amq.topic", "#");
+        channel.exchangeBind("all", "amq.topic", "#");
+        channel.queueBind("everything", "all", "");
         channel.queueBind("plant", "amq.topic", Names.amqpKey(feeds.plant()));
         channel.queueBind("audit", "amq.topic", Names.amqpKey(feeds.audit()));
         channel.queueBind("expiring", "amq.topic", Names.amqpKey(feeds.expiring()));

@@ -187,13 +187,6 @@ final class Topology {
                 .toList();
     }
 
-    /** Records a user's binding of {@code amq.topic}, which can cause copies. */
-    void bound(String queue, String filter) {
-        if (Names.beginsWithWildcard(filter)) {
-            copying.put(queue, filter);
-        }
-    }
-
     /** Records a message at a shared address, with its copies and its dead letter. */
     void routed(Message message) {
         messages.add(message);
@@ -224,6 +217,17 @@ final class Topology {
         return select(it -> Names.matches(filter, it.address()));
     }
 
+    /** Returns the messages of a subscription. A leading wildcard skips the copies for queues. */
+    List<Message> subscribedBy(String filter) {
+        return matching(filter).stream()
+                .filter(
+                        it ->
+                                !Names.beginsWithWildcard(filter)
+                                        || it.origin() == null
+                                        || !it.address().matches("amq\\.(default/|queue\\.).*"))
+                .toList();
+    }
+
     List<Message> inTopic(String topic) {
         return select(it -> it.topic().equals(topic));
     }
@@ -244,8 +248,7 @@ final class Topology {
         return Names.beginsWithWildcard(filter)
                 ? select(
                         it ->
-                                it.publisher() == Publisher.AMQP
-                                        && !Names.isInternal(it.address())
+                                !Names.isInternal(it.address())
                                         && Names.matches(filter, it.address()))
                 : matching(filter);
     }

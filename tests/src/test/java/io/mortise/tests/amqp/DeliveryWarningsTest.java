@@ -162,10 +162,11 @@ class DeliveryWarningsTest {
         declare("wildcard", Map.of());
         channel.queueBind("literal", "amq.topic", "plant.#");
         channel.queueBind("wildcard", "amq.topic", "*.temp");
+        channel.exchangeBind("amq.fanout", "amq.topic", "plant.*");
         assertThat(warningsWith("AMQP clients only"))
                 .singleElement()
                 .asString()
-                .contains("'wildcard'");
+                .contains("'amq.fanout'");
 
         channel.exchangeDeclare(
                 "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));

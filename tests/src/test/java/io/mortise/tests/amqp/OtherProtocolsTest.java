@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
@@ -32,9 +33,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +81,7 @@ class OtherProtocolsTest {
                     .userProperties()
                     .add("unit", "C")
                     .applyUserProperties()
-                    .qos(com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE)
+                    .qos(MqttQos.AT_LEAST_ONCE)
                     .send();
             GetResponse measured = channel.basicGet(queue, true);
             assertThat(measured).isNotNull();
@@ -102,6 +105,141 @@ class OtherProtocolsTest {
         } finally {
             mqtt.disconnect();
         }
+    }
+
+    @Test
+    void mqttOmitsAKafkaHeaderWithALineBreak() throws Exception {
+        Mqtt5BlockingClient mqtt = mqtt("traces");
+        try (var arrived = mqtt.publishes(MqttGlobalPublishFilter.ALL);
+                var producer = producer()) {
+            mqtt.subscribeWith().topicFilter("failures/#").send();
+            var record = new ProducerRecord<>("failures", "a", "first");
+            record.headers()
+                    .add("error", "failed\n\tat Main".getBytes(UTF_8))
+                    .add("cause", "größe".getBytes(UTF_8));
+            producer.send(record).get();
+            Mqtt5Publish message = arrived.receive(10, TimeUnit.SECONDS).orElseThrow();
+            assertThat(message.getUserProperties().asList()).hasToString("[(cause, größe)]");
+        } finally {
+            mqtt.disconnect();
+        }
+    }
+
+    private static Mqtt5BlockingClient mqtt(String id) {
+        Mqtt5BlockingClient client =
+                Mqtt5Client.builder()
+                        .identifier(id)
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.broker().port("mqtt"))
+                        .buildBlocking();
+        client.connect();
+        return client;
+    }
+
+    private static KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", kafka()),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    @Test
+    void wildcardsGetEachMessageOfEveryProtocolOnce() throws Exception {
+        Mqtt5BlockingClient mqtt = mqtt("watcher");
+        try (Connection connection = broker.connect();
+                var arrived = mqtt.publishes(MqttGlobalPublishFilter.ALL);
+                var producer = producer()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            Map<String, String> queues =
+                    bind(channel, "#", "*.temp", "#.temp", "dev2.#.temp", "#.hall.#");
+            channel.queueBind(queues.get("#"), "amq.topic", "dev1.#");
+            channel.queueDeclare("temp", false, true, true, null);
+            channel.exchangeBind("amq.fanout", "amq.topic", "dev3.*");
+            channel.queueBind("temp", "amq.fanout", "");
+            mqtt.subscribeWith().topicFilter("#").qos(MqttQos.AT_LEAST_ONCE).send();
+
+            for (String topic : List.of("dev1/temp", "dev1/door")) {
+                mqtt.publishWith().topic(topic).qos(MqttQos.AT_LEAST_ONCE).send();
+            }
+            producer.send(new ProducerRecord<>("dev2", "hall/temp", "")).get();
+            channel.basicPublish("amq.topic", "dev3.temp", null, new byte[0]);
+            channel.basicPublish("", "temp", null, new byte[0]);
+            channel.basicPublish("amq.topic", "last", null, new byte[0]);
+            channel.waitForConfirmsOrDie(10_000);
+
+            assertThat(keys(channel, queues.get("#")))
+                    .containsExactlyInAnyOrder(
+                            "dev1.temp", "dev1.door", "dev2.hall.temp", "dev3.temp", "last");
+            assertThat(keys(channel, queues.get("*.temp")))
+                    .containsExactly("dev1.temp", "dev3.temp");
+            assertThat(keys(channel, queues.get("#.temp")))
+                    .containsExactlyInAnyOrder("dev1.temp", "dev2.hall.temp", "dev3.temp");
+            assertThat(keys(channel, queues.get("dev2.#.temp"))).containsExactly("dev2.hall.temp");
+            assertThat(keys(channel, queues.get("#.hall.#"))).containsExactly("dev2.hall.temp");
+            assertThat(keys(channel, "temp")).containsExactly("dev3.temp", "temp");
+            List<String> topics = new ArrayList<>();
+            while (!topics.contains("last")) {
+                topics.add(
+                        arrived.receive(10, TimeUnit.SECONDS).orElseThrow().getTopic().toString());
+            }
+            assertThat(topics)
+                    .containsExactlyInAnyOrder(
+                            "dev1/temp",
+                            "dev1/door",
+                            "dev2/hall/temp",
+                            "dev3/temp",
+                            "amq.default/temp",
+                            "last");
+        } finally {
+            mqtt.disconnect();
+        }
+    }
+
+    @Test
+    void keysThatDifferOnlyInEscapesReachOnlyTheirOwnQueues() throws Exception {
+        try (Connection connection = broker.connect()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            Map<String, String> queues =
+                    bind(
+                            channel,
+                            "sms.+49",
+                            "sms.%2B49",
+                            "sms.%252B49",
+                            "sms.a/b",
+                            "sms.a%2Fb",
+                            "sms.50%",
+                            "sms.50%25");
+            for (String key : queues.keySet()) {
+                channel.basicPublish("amq.topic", key, null, new byte[0]);
+            }
+            channel.waitForConfirmsOrDie(10_000);
+            for (var queue : queues.entrySet()) {
+                assertThat(keys(channel, queue.getValue())).containsExactly(queue.getKey());
+            }
+        }
+    }
+
+    /**
+     * Binds a new queue to {@code amq.topic} with each key, and returns the queues by their keys.
+     */
+    private static Map<String, String> bind(Channel channel, String... keys) throws IOException {
+        Map<String, String> queues = new HashMap<>();
+        for (String key : keys) {
+            queues.put(key, channel.queueDeclare().getQueue());
+            channel.queueBind(queues.get(key), "amq.topic", key);
+        }
+        return queues;
+    }
+
+    /** Empties a queue, and returns the routing keys of its messages. */
+    private static List<String> keys(Channel channel, String queue) throws IOException {
+        List<String> keys = new ArrayList<>();
+        for (GetResponse next; (next = channel.basicGet(queue, true)) != null; ) {
+            keys.add(next.getEnvelope().getRoutingKey());
+        }
+        return keys;
     }
 
     @Test

@@ -41,7 +41,9 @@ class DeniedTopicsInCopiesTest extends DenialFixture {
                     Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "lost"));
             channel.queueDeclare("copies", true, false, false, Map.of());
             channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
-            for (String queue : List.of("expiring", "copies", "log")) {
+            channel.exchangeBind("amq.fanout", "amq.topic", "#");
+            channel.queueBind("copies", "amq.fanout", "");
+            for (String queue : List.of("expiring", "log")) {
                 channel.queueBind(queue, "amq.topic", "#");
             }
             publish(channel, "amq.topic", "payroll.may", "secret");

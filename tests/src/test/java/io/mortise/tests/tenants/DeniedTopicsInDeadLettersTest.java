@@ -122,7 +122,8 @@ class DeniedTopicsInDeadLettersTest extends DenialFixture {
             }
             Channel copying = writer.createChannel();
             copying.confirmSelect();
-            channel.queueBind("all", "amq.topic", "secret.#");
+            channel.queueDeclare("secrets", true, false, false, Map.of());
+            channel.queueBind("secrets", "amq.topic", "secret.#");
             copying.basicPublish(
                     "amq.topic",
                     "orders.a",

@@ -22,6 +22,12 @@ public final class TopicSelection {
         return level.equals("+") || level.equals("#");
     }
 
+    /** Returns true if the first level of a filter is a wildcard. */
+    public static boolean beginsWithWildcard(AddressFilter filter) {
+        char first = filter.text().charAt(0);
+        return first == '+' || first == '#';
+    }
+
     /** Returns true if records of {@code topic} may match {@code filter}. */
     public static boolean mayHold(Topic topic, AddressFilter filter) {
         String first = firstLevel(filter);

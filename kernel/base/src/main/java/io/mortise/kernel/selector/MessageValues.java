@@ -18,6 +18,7 @@ import java.util.List;
 final class MessageValues implements Headers {
     private static final char TYPED_VALUES = HeaderNames.SELECTOR_VALUES.charAt(2);
     private static final char PRIORITY = HeaderNames.PRIORITY.charAt(2);
+    private static final String ADDRESS = "m.address";
     private static final int DEFAULT_JMS_PRIORITY = 4;
 
     private final StoredMessage message;
@@ -45,6 +46,9 @@ final class MessageValues implements Headers {
 
     @Override
     public @Nullable Object get(String name) {
+        if (name.equals(ADDRESS)) {
+            return message.address().toString();
+        }
         if (typedValues != null) {
             Object value = find(typedValues, name);
             return value == null ? text(message.headers(), name) : value;

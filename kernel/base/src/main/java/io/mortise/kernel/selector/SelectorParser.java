@@ -156,6 +156,10 @@ final class SelectorParser {
             return in(check(left, Kind.HEADER, at));
         } else if (tokens.pass("LIKE")) {
             return like(check(left, Kind.HEADER, at));
+        } else if (tokens.kind() == Tokens.Kind.NAME && tokens.text().equals("MATCHES")) {
+            // It is no keyword, because JMS allows it as an identifier.
+            tokens.advance();
+            return new Term.Matches(check(left, Kind.HEADER, at), List.of(text().split("/", -1)));
         }
         return null;
     }

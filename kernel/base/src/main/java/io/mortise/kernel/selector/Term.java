@@ -259,6 +259,48 @@ sealed interface Term {
         }
     }
 
+    /**
+     * Matches the levels of a text, with {@code +} for any one level and {@code #} for any number.
+     */
+    record Matches(Term text, List<String> pattern) implements Term {
+        @Override
+        public Kind kind() {
+            return Kind.CONDITION;
+        }
+
+        @Override
+        public Truth truth(Headers headers) {
+            String found = text.text(headers);
+            return found == null ? Truth.UNKNOWN : Truth.of(matches(found.split("/", -1)));
+        }
+
+        /**
+         * After a mismatch only the last {@code #} takes one more level, so the time is at most
+         * quadratic.
+         */
+        private boolean matches(String[] levels) {
+            int next = 0;
+            int afterHash = -1;
+            int hashEnd = 0;
+            for (int level = 0; level < levels.length; ) {
+                String wanted = next < pattern.size() ? pattern.get(next) : null;
+                if ("#".equals(wanted)) {
+                    afterHash = ++next;
+                    hashEnd = level;
+                } else if ("+".equals(wanted) || levels[level].equals(wanted)) {
+                    next++;
+                    level++;
+                } else if (afterHash < 0) {
+                    return false;
+                } else {
+                    next = afterHash;
+                    level = ++hashEnd;
+                }
+            }
+            return pattern.subList(next, pattern.size()).stream().allMatch("#"::equals);
+        }
+    }
+
     record Missing(Term header) implements Term {
         @Override
         public Kind kind() {

@@ -138,6 +138,7 @@ final class SessionBacklog {
     private boolean wants(Subscription subscription, RecordView record, String address) {
         return (stored == null || subscription.maximumQos() > 0)
                 && !(subscription.noLocal() && record.publishedBy(clientId))
+                && !(record.isCopy() && TopicSelection.beginsWithWildcard(subscription.filter()))
                 && FilterText.matches(subscription.filter().text(), address);
     }
 }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery.feed;
 
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
@@ -136,14 +137,18 @@ public final class Target {
     }
 
     /**
-     * Returns the target that applies to a message, or null if the session published the message
-     * itself and all its matching subscriptions have No Local set.
+     * Returns the target that applies to a message, or null if no subscription wants it. One with
+     * No Local does not want the session's own messages, and one that begins with a wildcard wants
+     * no {@linkplain RecordView#isCopy copies}.
      */
     public @Nullable Target forMessage(RecordView record) {
         boolean own =
                 !local
                         && subscriber instanceof ClientSubscriber client
                         && record.publishedBy(client.clientId());
-        return own ? forOwn : this;
+        Target applying = own ? forOwn : this;
+        return applying == null || !record.isCopy() || matching.isEmpty()
+                ? applying
+                : applying.restrictedTo(it -> !TopicSelection.beginsWithWildcard(it.filter()));
     }
 }

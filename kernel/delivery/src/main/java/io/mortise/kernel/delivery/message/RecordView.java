@@ -368,6 +368,11 @@ public final class RecordView implements StoredMessage {
         return true;
     }
 
+    /** Returns true if the message is also stored at another address, where wildcards find it. */
+    public boolean isCopy() {
+        return own.copy;
+    }
+
     /** Returns true if the queue was full when the message was published, and refused it. */
     public boolean isRefusedBy(String queue) {
         if (!own.refused) {

@@ -21,6 +21,7 @@ final class ReservedHeaders {
     boolean retained;
     boolean utf8;
     boolean refused;
+    boolean copy;
 
     /** The lifetime, or -1 if the message never expires. */
     long lifetimeMillis;
@@ -43,6 +44,7 @@ final class ReservedHeaders {
         retained = false;
         utf8 = false;
         refused = false;
+        copy = false;
         lifetimeMillis = -1;
         dueMillis = 0;
         priority = 0;
@@ -84,6 +86,7 @@ final class ReservedHeaders {
             case 'q' -> qos = length == 1 ? buffer.getByte(at) & 3 : 1;
             case 'r' -> retained = true;
             case 'n' -> refused = true;
+            case 'C' -> copy = true;
             case 'u' -> utf8 = true;
             case 'x' -> lifetimeMillis = lifetimeMillis(buffer, at, length);
             case 'd' -> dueMillis = length == Long.BYTES ? buffer.getLong(at) : 0;

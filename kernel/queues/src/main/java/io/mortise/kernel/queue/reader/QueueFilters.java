@@ -52,6 +52,9 @@ public final class QueueFilters {
     /** The number of filters that have a selector. */
     private int selectors;
 
+    /** The number of filters that begin with a wildcard. */
+    private int leadingWildcards;
+
     /** A subscribed filter with its optional selector. */
     private record Held(SubscriberFilter bound, @Nullable CompiledSelector selector) {
         AddressFilter addresses() {
@@ -124,11 +127,13 @@ public final class QueueFilters {
             mutableFilters().put(filter, held);
         }
         selectors += held.selector == null ? 0 : 1;
+        leadingWildcards += TopicSelection.beginsWithWildcard(held.addresses()) ? 1 : 0;
     }
 
     private synchronized void drop(Held held) {
         mutableFilters().remove(held.filter());
         selectors -= held.selector == null ? 0 : 1;
+        leadingWildcards -= TopicSelection.beginsWithWildcard(held.addresses()) ? 1 : 0;
     }
 
     private Map<QueueFilter, Held> mutableFilters() {
@@ -230,10 +235,11 @@ public final class QueueFilters {
 
     /**
      * Returns true if a record matches a filter, including its selector, that existed when the
-     * record was published.
+     * record was published. A filter that begins with a wildcard matches no copies.
      */
     boolean own(Backlog backlog, RecordView record) {
-        if (young.isEmpty() && selectors == 0) {
+        boolean hidden = leadingWildcards > 0 && record.isCopy();
+        if (young.isEmpty() && selectors == 0 && !hidden) {
             return true;
         }
         String address = record.address().toString();
@@ -241,6 +247,7 @@ public final class QueueFilters {
             ProgressBarrier growing = young.get(each);
             boolean holds = growing == null || record.visibleAt() >= growing.until(backlog);
             if (holds
+                    && !(hidden && TopicSelection.beginsWithWildcard(each.addresses()))
                     && FilterText.matches(each.addresses().text(), address)
                     && (each.selector == null || each.selector.selects(record))) {
                 return true;

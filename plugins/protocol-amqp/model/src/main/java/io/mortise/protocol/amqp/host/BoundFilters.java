@@ -10,10 +10,10 @@ import io.mortise.protocol.amqp.routing.RoutingTable.Removed;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.queue.QueueFilter;
+import io.mortise.spi.queue.Selector;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +24,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 
 /**
  * Maintains the queue filters and topics that implement a virtual host's bindings, for the bindings
- * that can be expressed as an address filter. Thread-safe.
+ * that are a {@linkplain Binding#isFilter filter} or a {@linkplain Binding#isPattern pattern}.
+ * Thread-safe.
  */
 final class BoundFilters {
+    /**
+     * The feature level from which all nodes read the selectors of patterns, and records are marked
+     * as copies.
+     */
+    static final int PATTERNS_FEATURE_LEVEL = 23;
+
     private static final int ONE_FOR_ORDER = 1;
     private static final int DEFAULT_PARTITIONS = -1;
 
@@ -43,8 +51,15 @@ final class BoundFilters {
     private final Topics topics;
     private final RoutingTable table;
     private final CopyMarks marks;
+    private final IntSupplier featureLevel;
 
-    BoundFilters(TenantId tenant, Topics topics, RoutingTable table, CopyMarks marks) {
+    BoundFilters(
+            TenantId tenant,
+            Topics topics,
+            RoutingTable table,
+            CopyMarks marks,
+            IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.tenant = tenant;
         this.topics = topics;
         this.table = table;
@@ -58,30 +73,94 @@ final class BoundFilters {
      */
     CompletionStage<Void> add(Binding binding, @Nullable DeclaredQueue queue, Executor executor) {
         Exchange source = table.exchange(binding.source());
-        if (source == null || queue == null || !filters(source, binding, queue)) {
+        QueueFilter filter = filter(source, binding, queue);
+        if (source == null || queue == null || filter == null) {
             return CompletableFuture.completedFuture(null);
         }
-        AddressFilter filter = Addresses.filter(source, binding.routingKey());
         String topic = Addresses.topic(source);
         CompletionStage<Void> ready =
                 topic == null ? CompletableFuture.completedFuture(null) : topic(topic, executor);
-        return ready.thenCompose(_ -> queue.queue().addFilter(queue.filter(filter), executor));
+        CompletionStage<Void> added =
+                ready.thenCompose(_ -> queue.queue().addFilter(filter, executor));
+        // A cached route may still have a copy in place of the pattern's filter.
+        return binding.isPattern() ? added.thenRun(table::outdate) : added;
     }
 
-    private static boolean filters(Exchange source, Binding binding, DeclaredQueue queue) {
-        return !queue.isStream() && binding.isFilter(source.matching());
+    /**
+     * Returns the filter that implements a binding, or null if its messages are copied to the
+     * queue.
+     */
+    private @Nullable QueueFilter filter(
+            @Nullable Exchange source, Binding binding, @Nullable DeclaredQueue queue) {
+        if (source == null || queue == null || queue.isStream()) {
+            return null;
+        } else if (binding.isFilter(source.matching())) {
+            return queue.filter(Addresses.filter(source, binding.routingKey()));
+        } else if (!binding.isPattern() || !supportsPatterns()) {
+            return null;
+        }
+        QueueFilter wide = queue.filter(Addresses.filter(source, binding.routingKey()));
+        String selector = Addresses.selector(source, binding.routingKey());
+        return new QueueFilter(
+                wide.addresses(),
+                new Selector(
+                        wide.selector() == null
+                                ? selector
+                                : selector + " AND (" + wide.selector().text() + ")"));
     }
 
-    /** Adds the filters of a queue's bindings that were not yet durable when the broker stopped. */
+    private @Nullable QueueFilter filter(Binding binding, DeclaredQueue queue) {
+        return filter(table.exchange(binding.source()), binding, queue);
+    }
+
+    /** Returns true if the cluster has the feature level of patterns. */
+    boolean supportsPatterns() {
+        return featureLevel.getAsInt() >= PATTERNS_FEATURE_LEVEL;
+    }
+
+    /**
+     * Returns true if a queue has the filters of its patterns. Those that were bound at a lower
+     * feature level get copies until {@link #complete} has added them; later ones have their filter
+     * from the beginning.
+     */
+    boolean readsPatterns(DeclaredQueue queue) {
+        if (!queue.readsPatterns() && supportsPatterns()) {
+            Set<QueueFilter> existing = new HashSet<>(queue.queue().filters());
+            if (table.bindingsTo(queue.name()).stream()
+                    .filter(Binding::isPattern)
+                    .allMatch(it -> existing.contains(filter(it, queue)))) {
+                queue.beginReadingPatterns();
+            }
+        }
+        return queue.readsPatterns();
+    }
+
+    /**
+     * Adds the filters of a queue's bindings that were not yet durable when the broker stopped, or
+     * that an earlier release did not have. Removes those in which an earlier release has escaped a
+     * key differently.
+     */
     void complete(DeclaredQueue queue, Executor executor) {
         Set<QueueFilter> existing = new HashSet<>(queue.queue().filters());
+        Set<QueueFilter> wanted =
+                new HashSet<>(Set.of(queue.filter(Addresses.filterOfQueue(queue.name()))));
+        boolean mayHaveOldEscapes = false;
         for (Binding binding : table.bindingsTo(queue.name())) {
-            Exchange source = table.exchange(binding.source());
-            if (source != null
-                    && filters(source, binding, queue)
-                    && !existing.contains(
-                            queue.filter(Addresses.filter(source, binding.routingKey())))) {
+            QueueFilter filter = filter(binding, queue);
+
+            if (filter != null && wanted.add(filter) && !existing.contains(filter)) {
                 add(binding, queue, executor);
+                mayHaveOldEscapes |=
+                        binding.source().equals(Exchange.AMQ_TOPIC) && !binding.isPattern();
+            }
+        }
+        for (QueueFilter filter : existing) {
+            String text = filter.addresses().text();
+            if (mayHaveOldEscapes
+                    && !wanted.contains(filter)
+                    && text.contains("%")
+                    && !text.startsWith("amq.")) {
+                queue.queue().removeFilter(filter, executor);
             }
         }
     }
@@ -94,18 +173,17 @@ final class BoundFilters {
     CompletionStage<Void> remove(
             Binding binding, Removed removed, @Nullable DeclaredQueue queue, Executor executor) {
         Exchange source = source(binding, removed);
-        if (source == null || queue == null || !binding.isFilter(source.matching())) {
+        QueueFilter filter = filter(source, binding, queue);
+        if (queue == null || filter == null) {
             return CompletableFuture.completedFuture(null);
         }
-        AddressFilter filter = Addresses.filter(source, binding.routingKey());
         for (Binding other : table.bindingsTo(queue.name())) {
             if (other.source().equals(binding.source())
-                    && other.isFilter(source.matching())
-                    && Addresses.filter(source, other.routingKey()).equals(filter)) {
+                    && filter.equals(filter(source, other, queue))) {
                 return CompletableFuture.completedFuture(null);
             }
         }
-        return queue.queue().removeFilter(queue.filter(filter), executor);
+        return queue.queue().removeFilter(filter, executor);
     }
 
     private @Nullable Exchange source(Binding binding, Removed removed) {

@@ -64,6 +64,7 @@ public final class DeclaredQueue {
 
     private volatile QueueSettings settings;
     private volatile long usedNanos;
+    private volatile boolean readsPatterns;
     private int consumers;
     private boolean exclusive;
 
@@ -204,6 +205,15 @@ public final class DeclaredQueue {
      */
     QueueFilter filter(AddressFilter addresses) {
         return filter(arguments, addresses);
+    }
+
+    /** See {@link BoundFilters#readsPatterns}. */
+    boolean readsPatterns() {
+        return readsPatterns;
+    }
+
+    void beginReadingPatterns() {
+        readsPatterns = true;
     }
 
     static String clientsName(String name) {

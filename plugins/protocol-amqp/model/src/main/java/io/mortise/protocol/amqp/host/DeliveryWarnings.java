@@ -207,15 +207,13 @@ public final class DeliveryWarnings {
 
     /** Called for a new binding. */
     void bound(Exchange source, Binding binding, boolean toStream) {
-        if (binding.isFilter(source.matching()) && !toStream) {
+        if ((binding.isFilter(source.matching()) || binding.isPattern()) && !toStream) {
             return;
         }
         if (source.name().equals(Exchange.AMQ_TOPIC)) {
             warn(
                     "A binding of amq.topic to '{}' in vhost '{}' gets messages from AMQP clients"
-                        + " only, as copies that MQTT subscribers of '#' also see. To avoid both,"
-                        + " bind a classic or quorum queue with a key that begins with a literal"
-                        + " word and has '#' only at its end",
+                            + " only. For those of other protocols, bind a classic or quorum queue",
                     binding.destination());
         } else if (source.type() == ExchangeType.DELAYED_MESSAGE) {
             warn(

@@ -90,6 +90,18 @@ final class QueueMaintenance implements InternalPublisher.Events {
         host.queues().forEach(deadLetters::refresh);
     }
 
+    /** Repeats the adoption of the queues, unless the first one is still to come. */
+    void readopt() {
+        publisher
+                .lane()
+                .execute(
+                        () -> {
+                            if (recovered.getCount() == 0) {
+                                host.adoptQueues(publisher.lane());
+                            }
+                        });
+    }
+
     /** Returns false if the virtual host does not know all its stored queues within the time. */
     boolean awaitRecovery(Duration timeout) throws InterruptedException {
         return recovered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);

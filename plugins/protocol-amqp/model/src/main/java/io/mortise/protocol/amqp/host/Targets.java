@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  * @param toQuorum whether the message was routed to a quorum queue
  * @param copiesOfTopic whether {@code amq.topic} routed the message to a place other than its
  *     topic, for which the broker checks no rule
+ * @param marksCopies whether all appends but the first get the header {@link HeaderNames#COPY}
  * @param origin the exchange and routing key, encoded as in the log
  * @param exchangeCounts the counters of the exchange
  */
@@ -66,8 +67,10 @@ public record Targets(
         List<DeclaredQueue> refusing,
         boolean toQuorum,
         boolean copiesOfTopic,
+        boolean marksCopies,
         byte[] origin,
         ExchangeCounts exchangeCounts) {
+    private static final Header COPY = new Header(HeaderNames.COPY, new byte[0]);
 
     /**
      * Routes a message. One append serves all queues that read the exchange's address, and every
@@ -85,7 +88,7 @@ public record Targets(
         boolean toQuorum = false;
         boolean isRead = exchange.name().equals(Exchange.AMQ_TOPIC);
         for (String name : route.queues()) {
-            if (shared != null && route.byFilter().contains(name) && host.reads(name)) {
+            if (shared != null && host.reads(name, route)) {
                 isRead = true;
             } else {
                 (route.delayed().contains(name) ? delayed : addresses).add(host.addressOf(name));
@@ -120,6 +123,7 @@ public record Targets(
                 List.of(),
                 toQuorum,
                 copiesOfTopic,
+                host.marksCopies(),
                 InboundMapping.origin(exchange.name(), key),
                 host.table().counts(exchange.name()));
     }
@@ -172,6 +176,7 @@ public record Targets(
                 full,
                 toQuorum,
                 copiesOfTopic,
+                marksCopies,
                 origin,
                 exchangeCounts);
     }
@@ -211,6 +216,7 @@ public record Targets(
                 refusing,
                 toQuorum,
                 copiesOfTopic,
+                marksCopies,
                 origin,
                 exchangeCounts);
     }
@@ -241,7 +247,13 @@ public record Targets(
             BasicProperties over = Delay.over(properties, millis);
             headers = Delay.due(headers(over, keys), clock.wallMillis() + millis);
         }
-        append(publisher, delayed, false, headers, body, outcome);
+        append(
+                publisher,
+                delayed,
+                false,
+                addresses.isEmpty() ? headers : ofCopy(headers),
+                body,
+                outcome);
     }
 
     private List<Header> headers(BasicProperties properties, @Nullable RoutingKeys keys) {
@@ -258,17 +270,28 @@ public record Targets(
         return keys == null ? headers : keys.addTo(headers);
     }
 
-    private static void append(
+    private List<Header> ofCopy(List<Header> headers) {
+        if (!marksCopies || headers.contains(COPY)) {
+            return headers;
+        }
+        List<Header> marked = new ArrayList<>(headers);
+        marked.add(COPY);
+        return marked;
+    }
+
+    private void append(
             Publisher publisher,
-            List<Address> addresses,
-            boolean chosen,
+            List<Address> to,
+            boolean firstIsChosen,
             List<Header> headers,
             ByteBuf body,
             PublishCallback outcome) {
-        for (int i = 0; i < addresses.size(); i++) {
+        List<Header> ofCopies = to.size() > 1 ? ofCopy(headers) : headers;
+        for (int i = 0; i < to.size(); i++) {
             Message message =
-                    InboundMapping.message(addresses.get(i), headers, body.retainedDuplicate());
-            if (chosen && i == 0) {
+                    InboundMapping.message(
+                            to.get(i), i == 0 ? headers : ofCopies, body.retainedDuplicate());
+            if (firstIsChosen && i == 0) {
                 publisher.publish(message, outcome);
             } else {
                 publisher.publishAuthorized(

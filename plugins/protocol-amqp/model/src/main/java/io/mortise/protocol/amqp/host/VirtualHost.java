@@ -107,7 +107,8 @@ public final class VirtualHost {
         Topics topics = context.broker().topics();
         Definitions definitions = context.definitions();
         this.copyMarks = copyMarks;
-        this.filters = new BoundFilters(tenant, topics, table, copyMarks);
+        this.filters =
+                new BoundFilters(tenant, topics, table, copyMarks, context.broker()::featureLevel);
         this.transients = new TransientTopology(tenant, table, context);
         this.histories = new RecentMessages(tenant, context);
         this.durables =
@@ -615,6 +616,32 @@ public final class VirtualHost {
      */
     public boolean reads(String queue) {
         return !streams.contains(queue);
+    }
+
+    /**
+     * Returns true if one append to the address of a message's exchange reaches a queue of its
+     * route.
+     */
+    boolean reads(String name, Route route) {
+        if (route.byFilter().contains(name)) {
+            return reads(name);
+        }
+        DeclaredQueue queue = route.byPattern().contains(name) && reads(name) ? queue(name) : null;
+        return queue != null && filters.readsPatterns(queue);
+    }
+
+    /** Returns true if the further appends of a message may be marked as copies. */
+    boolean marksCopies() {
+        return filters.supportsPatterns();
+    }
+
+    /**
+     * Gives the queues the filters of their patterns, once the cluster has the feature level for
+     * them.
+     */
+    void beginPatterns() {
+        keeper.readopt();
+        table.outdate();
     }
 
     /** Returns the address that only this queue reads. */

@@ -50,6 +50,7 @@ public final class VirtualHosts implements AutoCloseable {
     public static final String TAG = "management.tag.";
 
     private static final long MARK_SWEEP_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long LEVEL_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ProtocolContext context;
     private final AccessControl access;
@@ -60,12 +61,14 @@ public final class VirtualHosts implements AutoCloseable {
     private final GlobalParameters parameters;
     private final CopyMarks copyMarks;
     private final Registration markSweeps;
+    private final Registration levelChecks;
     private final Registration changes;
     private final Registration transientChanges;
     private final Registration topics;
     private final Registration abandonedTopics;
     private volatile boolean started;
     private volatile boolean recovered;
+    private volatile boolean hasPatterns;
 
     /** Loads all stored definitions before it returns, and then follows their changes. */
     public VirtualHosts(ProtocolContext context, Traffic traffic) {
@@ -75,6 +78,7 @@ public final class VirtualHosts implements AutoCloseable {
         this.declared = new DeclaredHosts(context.definitions());
         this.parameters = new GlobalParameters(context.definitions(), context.broker().clusterId());
         this.copyMarks = new CopyMarks(context.definitions(), context.broker()::featureLevel);
+        this.hasPatterns = supportsPatterns();
         this.changes = context.definitions().onChange(new Follower()::changed);
         TransientDefinitions transients = context.transientDefinitions();
         this.transientChanges =
@@ -89,6 +93,21 @@ public final class VirtualHosts implements AutoCloseable {
         this.abandonedTopics =
                 new AbandonedTopics(hosts, context.broker().topics(), context.scheduler());
         this.markSweeps = context.scheduler().repeat(this::sweepMarks, MARK_SWEEP_NANOS);
+        this.levelChecks =
+                hasPatterns
+                        ? () -> {}
+                        : context.scheduler().repeat(this::checkFeatureLevel, LEVEL_CHECK_NANOS);
+    }
+
+    private boolean supportsPatterns() {
+        return context.broker().featureLevel() >= BoundFilters.PATTERNS_FEATURE_LEVEL;
+    }
+
+    private void checkFeatureLevel() {
+        if (!hasPatterns && supportsPatterns()) {
+            hasPatterns = true;
+            hosts.values().forEach(VirtualHost::beginPatterns);
+        }
     }
 
     /** Only the node that forwards the dead letters knows which marks are about to be needed. */
@@ -358,6 +377,7 @@ public final class VirtualHosts implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         markSweeps.close();
+        levelChecks.close();
         abandonedTopics.close();
         topics.close();
         transientChanges.close();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.mapping;
 
+import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.Words;
@@ -25,7 +26,8 @@ import java.util.regex.Pattern;
  * by the words of the routing key as levels:
  *
  * <ul>
- *   <li>{@code amq.topic} shares its addresses with MQTT: {@code a.b.c} is {@code a/b/c}.
+ *   <li>{@code amq.topic} shares its addresses with MQTT: {@code a.b.c} is {@code a/b/c} ({@link
+ *       SharedLevels}).
  *   <li>The default exchange uses the topic {@code amq.default}, with the queue's name as key.
  *   <li>A durable exchange has its own topic, {@code amq.exchange.<name>}.
  *   <li>A stream queue has its own topic, {@code amq.queue.<name>}, for all its messages.
@@ -82,24 +84,47 @@ public final class Addresses {
         List<String> levels = levels(exchange);
         boolean shared = levels.isEmpty();
         for (String word : Words.of(routingKey)) {
-            levels.add(shared ? sharedLevel(word, levels.isEmpty()) : escape(word));
+            levels.add(shared ? SharedLevels.level(word, levels.isEmpty()) : escape(word));
         }
         String address = String.join("/", levels);
         return levels.size() > MAX_LEVELS || address.isEmpty() ? null : Address.of(address);
     }
 
     /**
-     * Returns the address filter that is equivalent to a binding.
+     * Returns the address filter that is equivalent to a binding up to its first {@code #}.
      *
-     * @param routingKey of a binding that {@linkplain
-     *     io.mortise.protocol.amqp.routing.Binding#isFilter is a filter}
+     * @param routingKey of a binding that is a {@linkplain Binding#isFilter filter} or a
+     *     {@linkplain Binding#isPattern pattern}
      */
     public static AddressFilter filter(Exchange exchange, String routingKey) {
+        List<String> levels = filterLevels(exchange, routingKey);
+        int end = levels.contains("#") ? levels.indexOf("#") + 1 : levels.size();
+        return new AddressFilter(String.join("/", levels.subList(0, end)));
+    }
+
+    /**
+     * Returns the selector that narrows the {@link #filter} of a {@linkplain Binding#isPattern
+     * pattern} to its addresses.
+     */
+    public static String selector(Exchange exchange, String routingKey) {
+        List<String> levels = filterLevels(exchange, routingKey);
+        var conditions = new StringJoiner(" AND ");
+        for (String prefix : Binding.UNSHARED_PREFIXES) {
+            conditions.add("\"m.address\" NOT LIKE '" + prefix + "%'");
+        }
+        if (levels.subList(0, levels.size() - 1).contains("#")) {
+            conditions.add(
+                    "\"m.address\" MATCHES '" + String.join("/", levels).replace("'", "''") + "'");
+        }
+        return conditions.toString();
+    }
+
+    private static List<String> filterLevels(Exchange exchange, String routingKey) {
         List<String> levels = levels(exchange);
         boolean shared = levels.isEmpty();
         if (exchange.matching() == ExchangeType.FANOUT) {
             levels.add("#");
-            return new AddressFilter(String.join("/", levels));
+            return levels;
         }
         boolean pattern = exchange.matching() == ExchangeType.TOPIC;
         for (String word : Words.of(routingKey)) {
@@ -108,17 +133,17 @@ public final class Addresses {
             } else if (pattern && word.equals("#")) {
                 levels.add("#");
             } else {
-                levels.add(shared ? sharedLevel(word, levels.isEmpty()) : escape(word));
+                levels.add(shared ? SharedLevels.level(word, levels.isEmpty()) : escape(word));
             }
         }
-        return new AddressFilter(String.join("/", levels));
+        return levels;
     }
 
     /** Returns the text of the address that words have in {@code amq.topic}. It may be invalid. */
     public static String shared(List<String> words) {
         var address = new StringJoiner("/");
         for (int i = 0; i < words.size(); i++) {
-            address.add(sharedLevel(words.get(i), i == 0));
+            address.add(SharedLevels.level(words.get(i), i == 0));
         }
         return address.toString();
     }
@@ -270,25 +295,10 @@ public final class Addresses {
         return name.toString();
     }
 
-    /** Escapes a word reversibly as a level of an AMQP-only address. */
-    private static String escape(String word) {
-        return escape(word, false);
-    }
-
-    /**
-     * Converts a word to a level shared with MQTT: {@code %2E} becomes a dot, {@code %25} a percent
-     * sign.
-     */
-    private static String sharedLevel(String word, boolean first) {
-        String level = escape(word.replace("%2E", ".").replace("%25", "%"), true);
-        // Wildcards do not match addresses that begin with $, and some of those are reserved.
-        return first && level.startsWith("$") ? "%24" + level.substring(1) : level;
-    }
-
     private static String sharedWords(String[] levels) {
         List<String> words = new ArrayList<>();
         for (String level : levels) {
-            words.add(level.replace("%", "%25").replace(".", "%2E"));
+            words.add(SharedLevels.word(level, words.isEmpty()));
         }
         return String.join(".", words);
     }
@@ -301,9 +311,10 @@ public final class Addresses {
         return String.join(".", words);
     }
 
-    private static String escape(String word, boolean percentIsPlain) {
+    /** Escapes a word reversibly as a level of an AMQP-only address. */
+    private static String escape(String word) {
         int plain = 0;
-        while (plain < word.length() && isPlain(word.charAt(plain), percentIsPlain)) {
+        while (plain < word.length() && isPlain(word.charAt(plain))) {
             plain++;
         }
         if (plain == word.length()) {
@@ -314,7 +325,7 @@ public final class Addresses {
                 .codePoints()
                 .forEach(
                         point -> {
-                            if (point < 0x10000 && isPlain((char) point, percentIsPlain)) {
+                            if (point < 0x10000 && isPlain((char) point)) {
                                 escaped.append((char) point);
                             } else {
                                 escape(Character.toString(point), '%', escaped);
@@ -332,9 +343,9 @@ public final class Addresses {
     /**
      * Returns true if every protocol allows the character in an address. Surrogates are escaped.
      */
-    private static boolean isPlain(char c, boolean percentIsPlain) {
+    private static boolean isPlain(char c) {
         if (c < 0x7F) {
-            boolean special = c == '/' || c == '+' || c == '#' || c == '%' && !percentIsPlain;
+            boolean special = c == '/' || c == '+' || c == '#' || c == '%';
             return c >= 0x20 && !special;
         }
         return c > 0x9F && !Character.isSurrogate(c) && (c < 0xFDD0 || c > 0xFDEF) && c < 0xFFFE;

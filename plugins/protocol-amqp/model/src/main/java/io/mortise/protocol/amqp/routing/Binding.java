@@ -23,6 +23,12 @@ public record Binding(
     private static final int MAX_WORDS = 190;
 
     /**
+     * The beginnings of the topics that a wildcard of {@code amq.topic} does not match. They hold
+     * the messages of queues and other exchanges, and those that RocketMQ's consumers get again.
+     */
+    public static final List<String> UNSHARED_PREFIXES = List.of("amq.", "rocketmq.");
+
+    /**
      * Returns true if the binding can be expressed as an address filter, whose wildcards match one
      * word or all remaining words. One append then reaches all queues with such bindings.
      *
@@ -35,6 +41,28 @@ public record Binding(
                     case TOPIC -> isFilterPattern();
                     default -> false;
                 };
+    }
+
+    /**
+     * Returns true for a binding of {@code amq.topic} that begins with a wildcard or has {@code #}
+     * before its last word. Its queue reads the messages of all protocols with a wider filter, and
+     * a selector on their address.
+     */
+    public boolean isPattern() {
+        return toQueue
+                && source.equals(Exchange.AMQ_TOPIC)
+                && !routingKey.isEmpty()
+                && !isFilterPattern()
+                && Words.of(routingKey).size() <= MAX_WORDS
+                && !isUnshared(routingKey);
+    }
+
+    /**
+     * Returns true if a key of {@code amq.topic} names a topic that no {@linkplain #isPattern
+     * pattern} reads.
+     */
+    static boolean isUnshared(String key) {
+        return UNSHARED_PREFIXES.stream().anyMatch(it -> key.startsWith(it.replace(".", "%2E")));
     }
 
     /**

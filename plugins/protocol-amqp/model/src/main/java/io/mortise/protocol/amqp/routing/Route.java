@@ -12,6 +12,8 @@ import java.util.Set;
  * @param queues the names of all target queues
  * @param byFilter the target queues whose direct binding to the message's exchange is an address
  *     filter; one append reaches all of these, while every other queue needs its own
+ * @param byPattern the target queues that such an append reaches through a {@linkplain
+ *     Binding#isPattern pattern}
  * @param delayed the target queues that hold the message back for its delay
  * @param remembering the exchanges that keep the message for queues that are bound later
  * @param viaAmqTopic whether the message passed {@code amq.topic}, where its keys name topics
@@ -19,17 +21,20 @@ import java.util.Set;
 public record Route(
         Set<String> queues,
         Set<String> byFilter,
+        Set<String> byPattern,
         Set<String> delayed,
         List<String> remembering,
         boolean viaAmqTopic) {
     /** The route of a message that reaches no queue. */
-    public static final Route NOWHERE = new Route(Set.of(), Set.of(), Set.of(), List.of(), false);
+    public static final Route NOWHERE =
+            new Route(Set.of(), Set.of(), Set.of(), Set.of(), List.of(), false);
 
     /** Returns a copy of this route that does not reach a queue. */
     public Route without(String queue) {
         return new Route(
                 without(queues, queue),
                 without(byFilter, queue),
+                without(byPattern, queue),
                 without(delayed, queue),
                 remembering,
                 viaAmqTopic);

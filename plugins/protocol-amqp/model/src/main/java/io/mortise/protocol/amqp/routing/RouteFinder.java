@@ -22,6 +22,7 @@ final class RouteFinder {
     private final BasicProperties properties;
     private final Set<String> queues = new LinkedHashSet<>();
     private final Set<String> byFilter = new LinkedHashSet<>();
+    private final Set<String> byPattern = new HashSet<>(0);
     private final Set<String> delayed = new HashSet<>(0);
     private final List<String> remembering = new ArrayList<>(0);
     private final Set<String> seen = new HashSet<>();
@@ -51,7 +52,12 @@ final class RouteFinder {
         return queues.isEmpty() && remembering.isEmpty()
                 ? Route.NOWHERE
                 : new Route(
-                        queues, byFilter, delayed, remembering, seen.contains(Exchange.AMQ_TOPIC));
+                        queues,
+                        byFilter,
+                        byPattern,
+                        delayed,
+                        remembering,
+                        seen.contains(Exchange.AMQ_TOPIC));
     }
 
     private void enter(String exchange, boolean delays) {
@@ -88,6 +94,8 @@ final class RouteFinder {
             for (Binding binding : matched) {
                 if (binding.isFilter(exchange.matching())) {
                     byFilter.add(binding.destination());
+                } else if (binding.isPattern() && !Binding.isUnshared(routingKey)) {
+                    byPattern.add(binding.destination());
                 }
             }
         }

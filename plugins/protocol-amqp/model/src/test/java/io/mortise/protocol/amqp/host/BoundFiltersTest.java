@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.MemoryDefinitions;
 import io.mortise.spi.testing.MemoryQueue;
@@ -24,11 +25,16 @@ import java.util.Map;
 class BoundFiltersTest {
     private static final TenantId TENANT = TenantId.DEFAULT;
 
+    private int featureLevel = BoundFilters.PATTERNS_FEATURE_LEVEL;
     private final MemoryTopics topics = new MemoryTopics();
     private final RoutingTable table = new RoutingTable();
     private final BoundFilters filters =
             new BoundFilters(
-                    TENANT, topics, table, new CopyMarks(new MemoryDefinitions(), () -> 17));
+                    TENANT,
+                    topics,
+                    table,
+                    new CopyMarks(new MemoryDefinitions(), () -> 17),
+                    () -> featureLevel);
     private final DeclaredQueue queue = queue(Map.of());
 
     private static DeclaredQueue queue(Map<String, Object> arguments) {
@@ -109,5 +115,38 @@ class BoundFiltersTest {
         filters.complete(queue, Runnable::run);
         filters.complete(queue, Runnable::run);
         assertThat(filters()).containsExactly("amq.exchange.direct/a");
+    }
+
+    @Test
+    void aPatternGetsItsFilterOnlyAtItsFeatureLevel() {
+        featureLevel--;
+        addAmqTopic();
+        Binding pattern = bind("amq.topic", "a.#.b");
+        assertThat(filters()).isEmpty();
+        assertThat(filters.readsPatterns(queue)).isFalse();
+
+        featureLevel++;
+        assertThat(filters.readsPatterns(queue)).isFalse();
+        filters.complete(queue, Runnable::run);
+        assertThat(filters()).containsExactly("a/#");
+        assertThat(filters.readsPatterns(queue)).isTrue();
+
+        unbind(pattern);
+        assertThat(filters()).isEmpty();
+    }
+
+    @Test
+    void aFilterWithTheEscapesOfAnEarlierReleaseIsReplaced() {
+        addAmqTopic();
+        table.bind(new Binding("amq.topic", true, "q", "sms.%2B49", FieldTable.EMPTY), "/");
+        queue.queue().addFilter(queue.filter(new AddressFilter("sms/%2B49")), Runnable::run);
+        filters.complete(queue, Runnable::run);
+        assertThat(filters()).containsExactly("sms/%252B49");
+    }
+
+    private void addAmqTopic() {
+        table.add(
+                new Exchange(
+                        "amq.topic", ExchangeType.TOPIC, true, false, false, FieldTable.EMPTY));
     }
 }

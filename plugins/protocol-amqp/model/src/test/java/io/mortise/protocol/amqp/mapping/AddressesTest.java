@@ -22,17 +22,18 @@ import java.util.Random;
 
 class AddressesTest {
     private static final String[] WORDS = {
-        "a", "b", "", "+", "#", "*", "%", "%2E", "a/b", "$x", "ä", "\u0000", "🐇", "a%25"
+        "a", "b", "", "+", "#", "*", "%", "%2E", "a/b", "$x", "ä", "\u0000", "🐇", "a%25", "a%",
+        "%2B", "a%2Fb", "%24x", "%252E"
     };
 
     @Test
     void amqTopicSharesItsAddressesWithMqtt() {
         assertThat(of("amq.topic", "factory.line1.temp")).hasToString("factory/line1/temp");
-        assertThat(of("amq.topic", "v1%2E2.100%25")).hasToString("v1.2/100%");
+        assertThat(of("amq.topic", "v1%2E2.100%")).hasToString("v1.2/100%");
+        assertThat(of("amq.topic", "+.%2B.%252E.🐇")).hasToString("%2B/%252B/%2E/🐇");
         assertThat(of("amq.topic", "$SYS.x")).hasToString("%24SYS/x");
         assertThat(of("amq.topic", "")).isNull();
-        assertThat(Addresses.origin("v1.2/100%"))
-                .isEqualTo(new Origin("amq.topic", "v1%2E2.100%25"));
+        assertThat(Addresses.origin("v1.2/100%")).isEqualTo(new Origin("amq.topic", "v1%2E2.100%"));
     }
 
     @Test
@@ -98,6 +99,45 @@ class AddressesTest {
             String key = words(random);
             String before = seen.put(String.valueOf(of("x", key)), key);
             assertThat(before == null || before.equals(key)).as("%s and %s", before, key).isTrue();
+        }
+    }
+
+    @Test
+    void wordsAndSharedLevelsCorrespondOneToOne() {
+        String[] pieces = {
+            "%",
+            "25",
+            "2",
+            "5",
+            "E",
+            "2E",
+            "2B",
+            "2b",
+            "24",
+            "$",
+            "C2",
+            "85",
+            "0A",
+            "EF%B7%90",
+            "a",
+            "🐇"
+        };
+        Random random = new Random(7);
+        for (int i = 0; i < 20_000; i++) {
+            var text = new StringBuilder();
+            random.ints(random.nextInt(7), 0, pieces.length).forEach(it -> text.append(pieces[it]));
+            int at = text.indexOf("🐇") < 0 ? random.nextInt(text.length() + 1) : 0;
+            String word =
+                    new StringBuilder(text)
+                            .insert(at, List.of("", "+", "/", "\n", "\u0085", "\uFDD0").get(i % 6))
+                            .toString();
+            String level = new StringBuilder(text).insert(at, i % 2 == 0 ? "." : "").toString();
+            boolean first = random.nextBoolean();
+            assertThat(SharedLevels.word(SharedLevels.level(word, first), first)).isEqualTo(word);
+            if (!first || !level.startsWith("$")) {
+                assertThat(SharedLevels.level(SharedLevels.word(level, first), first))
+                        .isEqualTo(level);
+            }
         }
     }
 

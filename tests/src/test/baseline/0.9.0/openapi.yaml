@@ -1,3 +1,5 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
 ---
 openapi: "3.1.0"
 info:

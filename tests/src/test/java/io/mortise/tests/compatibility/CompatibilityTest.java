@@ -97,6 +97,9 @@ final class CompatibilityTest {
         for (var entry : inventories.entrySet()) {
             Files.writeString(baseline.resolve(entry.getKey()), entry.getValue().toString());
         }
-        new YAMLMapper().writeValue(baseline.resolve("openapi.yaml").toFile(), openApi());
+        Files.writeString(
+                baseline.resolve("openapi.yaml"),
+                "# Copyright 2026 the Mortise authors\n# SPDX-License-Identifier: Apache-2.0\n"
+                        + new YAMLMapper().writeValueAsString(openApi()));
     }
 }

@@ -39,17 +39,6 @@ final class KeptDriver implements KeptFeature {
             }
             """
                     .formatted(ANSWER);
-    private static final String CATALOG =
-            """
-            {"entries": [{"name": "%s", "system": "MariaDB", "description": "A stub",
-              "plugins": ["connector-jdbc"], "types": [], "verification": "starts only",
-              "artifacts": ["stub:stub:1"], "exclusions": []}]}
-            """;
-    private static final String LOCK =
-            """
-            {"entries": {"%s": {"artifacts": ["stub:stub:1"], "exclusions": [], "jars": ["stub:stub:1"]}},
-             "jars": {"stub:stub:1": {"path": "stub.jar", "sizeBytes": %d, "sha256": "%s", "licences": []}}}
-            """;
 
     private final BrokerProcess broker;
     private final AdminClient admin;
@@ -68,9 +57,21 @@ final class KeptDriver implements KeptFeature {
         Path resources = folder.resolve("resources");
         Path catalog =
                 Files.createDirectories(resources.resolve("io/mortise/kernel/connector/install"));
-        Files.writeString(catalog.resolve("catalog.json"), CATALOG.formatted(ENTRY));
         Files.writeString(
-                catalog.resolve("catalog-lock.json"), LOCK.formatted(ENTRY, jar.length, sha256));
+                catalog.resolve("catalog.json"),
+                """
+                {"entries": [{"name": "%s", "system": "MariaDB", "description": "A stub",
+                  "plugins": ["connector-jdbc"], "types": [], "verification": "starts only",
+                  "artifacts": ["stub:stub:1"], "exclusions": []}]}
+                """
+                        .formatted(ENTRY));
+        Files.writeString(
+                catalog.resolve("catalog-lock.json"),
+                """
+                {"entries": {"%s": {"artifacts": ["stub:stub:1"], "exclusions": [], "jars": ["stub:stub:1"]}},
+                 "jars": {"stub:stub:1": {"path": "stub.jar", "sizeBytes": %d, "sha256": "%s", "licences": []}}}
+                """
+                        .formatted(ENTRY, jar.length, sha256));
 
         broker.stop();
         broker.under("env", "MORTISE_AOT=off", "MORTISE_JAVA_OPTS=-Xbootclasspath/a:" + resources);
@@ -113,7 +114,11 @@ final class KeptDriver implements KeptFeature {
                         "topics",
                         new String[] {"orders"},
                         "settings",
-                        Map.of("connection.url", "jdbc:mariadb://127.0.0.1:1/shop"));
+                        Map.of(
+                                "connection.url",
+                                "jdbc:mariadb://127.0.0.1:1/shop",
+                                "pk.fields",
+                                "id"));
         assertThat(admin.call("POST", "/connectors/test", sink).toString()).contains(ANSWER);
     }
 }

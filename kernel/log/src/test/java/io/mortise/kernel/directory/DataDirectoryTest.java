@@ -78,9 +78,9 @@ final class DataDirectoryTest {
     @Test
     void refusesANewerFormatNamingBothVersions() throws Exception {
         Files.writeString(
-                folder.resolve("meta.properties"), "format.version=7\ncluster.id=x\nnode.id=3\n");
+                folder.resolve("meta.properties"), "format.version=99\ncluster.id=x\nnode.id=3\n");
         assertThatThrownBy(this::open)
-                .hasMessageContaining("format version 7")
+                .hasMessageContaining("format version 99")
                 .hasMessageContaining("understands " + DataDirectory.FORMAT_VERSION);
         Files.writeString(
                 folder.resolve("meta.properties"), "format.version=1\ncluster.id=x\nnode.id=4\n");

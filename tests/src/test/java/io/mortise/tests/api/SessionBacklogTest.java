@@ -55,7 +55,8 @@ class SessionBacklogTest {
                         .receiveMaximum(1)
                         .applyRestrictions()
                         .send();
-                api.await(SESSION, it -> it.path("inFlight").asInt() == 1);
+                // The client gives each subscription an identifier, and gets a packet for each.
+                api.await(SESSION, it -> it.path("inFlight").asInt() == 2);
                 subscribe(device, "plant/other");
                 publish(publisher, "plant/other", MqttQos.AT_LEAST_ONCE, "5");
                 assertThat(api.get(SESSION).path("behind").asInt()).isEqualTo(4);
@@ -66,7 +67,7 @@ class SessionBacklogTest {
                     received.add(new String(message.getPayloadAsBytes(), UTF_8));
                     message.acknowledge();
                 }
-                assertThat(received).containsExactly("1", "2", "3", "4", "5");
+                assertThat(received).containsExactly("1", "1", "2", "2", "3", "3", "4", "4", "5");
                 JsonNode done = api.await(SESSION, it -> it.path("inFlight").asInt() == 0);
                 assertThat(done.path("behind").asInt(-1)).isZero();
             }

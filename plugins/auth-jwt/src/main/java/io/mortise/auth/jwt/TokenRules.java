@@ -12,7 +12,7 @@ import java.util.Date;
  * The requirements for a token's claims (RFC 7519, 4.1).
  *
  * @param issuer the required issuer, or null to accept any
- * @param audience the required audience, or null to accept any
+ * @param audience the required audience, or null to accept only tokens without one (4.1.3)
  * @param userClaim the claim that holds the user name
  * @param checkUserName true if a user name that the client sends must match the token's
  * @param skewMillis the tolerated difference between the issuer's clock and the broker's
@@ -56,6 +56,8 @@ record TokenRules(
             return "the token is from another issuer";
         } else if (audience != null && !claims.getAudience().contains(audience)) {
             return "the token is for another audience";
+        } else if (audience == null && !claims.getAudience().isEmpty()) {
+            return "the token names an audience, but plugins.auth-jwt.audience is not set";
         } else if (user == null) {
             return "the token names no user in '" + userClaim + "'";
         } else if (checkUserName && !isOwn(shownName, user)) {

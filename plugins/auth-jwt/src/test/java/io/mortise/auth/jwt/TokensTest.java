@@ -157,6 +157,16 @@ class TokensTest {
     }
 
     @Test
+    void withoutAnAudienceATokenForAnyAudienceIsRefused() throws Exception {
+        Issuer issuer = Issuer.of("a", "ES256");
+        Authenticator plugin = world.open("keys", url(set(issuer)));
+
+        String token = issuer.token(world.claims("\"aud\":\"wiki\",", 60));
+
+        assertThat(fault(plugin, token)).contains("plugins.auth-jwt.audience is not set");
+    }
+
+    @Test
     void aKeyIsForWhatItsSetSays() throws Exception {
         Issuer issuer = Issuer.of("a", "RS256");
         String token = issuer.token(world.claims("", 60));

@@ -57,7 +57,7 @@ spec:
                   type: boolean
                 requiredRuleFields:
                   description: >-
-                    The fields that every rule must state, out of effect, host, resource, patternType and operation.
+                    The fields that every rule must state besides effect and operation, out of host, resource and patternType.
                     Keeps a template's unset value from widening a rule.
                   type: array
                   items: {type: string}

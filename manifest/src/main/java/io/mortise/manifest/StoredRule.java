@@ -77,9 +77,7 @@ record StoredRule(JsonNode row) {
     ObjectNode toJson() {
         String pattern = row.path("pattern").asText();
         ObjectNode rule = JsonNodeFactory.instance.objectNode();
-        if (denies()) {
-            rule.put("effect", "deny");
-        }
+        rule.put("effect", word("effect"));
         rule.put("principal", principal());
         if (!row.path("host").asText().equals("*")) {
             rule.set("host", row.path("host"));

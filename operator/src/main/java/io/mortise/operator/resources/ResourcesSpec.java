@@ -44,6 +44,10 @@ record ResourcesSpec(
             List.of("broker", "prune", "deleteData", REQUIRED_RULE_FIELDS);
     private static final List<String> OPTIONAL_RULE_FIELDS =
             List.of("effect", "host", "resource", "patternType", "operation");
+
+    /** The fields whose defaults would turn a rule into a grant of every operation. */
+    private static final List<String> STATED_RULE_FIELDS = List.of("effect", "operation");
+
     private static final List<String> SECRET_FIELDS =
             List.of("password", "credential", "signingSecret");
 
@@ -160,15 +164,18 @@ record ResourcesSpec(
 
     /**
      * A merge patch, such as that of a client-side {@code helm upgrade}, leaves no trace of a
-     * dropped field. The operator can detect the loss only if the spec lists the field as required.
+     * dropped field. The operator can detect the loss only if the field is required.
      */
     private static void checkRequiredRuleFields(JsonNode spec, List<FieldProblem> problems) {
         JsonNode required = spec.path(REQUIRED_RULE_FIELDS);
-        if (required.isMissingNode()) {
-            return;
-        }
-        List<String> fields = required.valueStream().map(JsonNode::asText).distinct().toList();
-        if (!required.isArray() || !OPTIONAL_RULE_FIELDS.containsAll(fields)) {
+        List<String> fields =
+                Stream.concat(
+                                STATED_RULE_FIELDS.stream(),
+                                required.valueStream().map(JsonNode::asText))
+                        .distinct()
+                        .toList();
+        if (!(required.isArray() || required.isMissingNode())
+                || !OPTIONAL_RULE_FIELDS.containsAll(fields)) {
             problems.add(
                     new FieldProblem(
                             "spec." + REQUIRED_RULE_FIELDS,
@@ -183,9 +190,7 @@ record ResourcesSpec(
                     problems.add(
                             new FieldProblem(
                                     "spec.rules[" + i + "]." + field,
-                                    "is missing or has no value, but '"
-                                            + REQUIRED_RULE_FIELDS
-                                            + "' lists it"));
+                                    "is missing or has no value, but every rule must state it"));
                 }
             }
         }

@@ -98,8 +98,8 @@ final class ResourcesChecksTest {
                     {prune: true, tenants: []}           | tenants: [{name: t}]                                       | none
                     {prune: true, prefix: a, bindings: []} | bindings: [{source: a, destination: b}]                  | none
                     {prune: true, prefix: b, bindings: []} | bindings: [{source: a, destination: b}]                  | older
-                    {prune: true, prefix: a, rules: []}  | rules: [{principal: 'User:ann', pattern: t}]               | older
-                    {prune: true, prefix: a, rules: []}  | rules: [{principal: 'User:bob', pattern: a}]               | none
+                    {prune: true, prefix: a, rules: []}  | rules: [{effect: allow, operation: all, principal: 'User:ann', pattern: t}]               | older
+                    {prune: true, prefix: a, rules: []}  | rules: [{effect: allow, operation: all, principal: 'User:bob', pattern: a}]               | none
                     """)
     void findsWhoYields(String olderSpec, String youngerSpec, String expected) throws IOException {
         MortiseResources older = resource("older", olderSpec);
@@ -294,21 +294,25 @@ final class ResourcesChecksTest {
     @Test
     void refusesARuleWithoutARequiredField() throws IOException {
         String rules =
-                """
-                rules:
-                  - {effect: deny, principal: 'User:a', pattern: t, operation: read}
-                  - {principal: 'User:b', pattern: t, operation: read}
-                """;
+                "rules: [{effect: deny, principal: 'User:a', pattern: t, operation: read}]\n";
         ResourcesSpec.parse(resource("a", rules));
         ResourcesSpec.parse(resource("a", rules + "requiredRuleFields: [operation]"));
 
         assertThatThrownBy(
                         () ->
                                 ResourcesSpec.parse(
-                                        resource(
-                                                "a",
-                                                rules + "requiredRuleFields: [effect, operation]")))
-                .hasMessageStartingWith("spec.rules[1].effect: is missing or has no value");
+                                        resource("a", rules.replace("effect: deny, ", ""))))
+                .hasMessageStartingWith("spec.rules[0].effect: is missing or has no value");
+        assertThatThrownBy(
+                        () ->
+                                ResourcesSpec.parse(
+                                        resource("a", rules.replace(", operation: read", ""))))
+                .hasMessageStartingWith("spec.rules[0].operation: is missing or has no value");
+        assertThatThrownBy(
+                        () ->
+                                ResourcesSpec.parse(
+                                        resource("a", rules + "requiredRuleFields: [host]")))
+                .hasMessageStartingWith("spec.rules[0].host: is missing or has no value");
         assertThatThrownBy(
                         () ->
                                 ResourcesSpec.parse(

@@ -83,7 +83,7 @@ abstract class OperatorResourcesCases {
                 """
                 topics: [{name: calm, partitions: 2, configs: {retention.ms: 7d}}]
                 users: [{name: calm, password: '${secret:web:password}'}]
-                rules: [{principal: 'User:calm', pattern: calm}]
+                rules: [{effect: allow, operation: all, principal: 'User:calm', pattern: calm}]
                 """);
         await("calm", APPLIED);
         assertThat(InstalledOperator.condition(get("calm"), "Accepted")).startsWith("True");
@@ -347,7 +347,8 @@ abstract class OperatorResourcesCases {
         proxy.refuse(it -> it.writes() && it.path().equals("/rules"));
         create(
                 "half",
-                "{topics: [{name: half}], rules: [{principal: 'User:half', pattern: half}]}");
+                "{topics: [{name: half}], rules: [{effect: allow, operation: all, principal:"
+                        + " 'User:half', pattern: half}]}");
         assertThat(await("half", "False BrokerUnavailable")).contains("cannot create rule");
 
         proxy.refuse(_ -> false);
@@ -453,8 +454,10 @@ abstract class OperatorResourcesCases {
     /** A client-side {@code helm upgrade} sends such a merge patch. */
     @Test
     void aRequiredFieldThatAPatchDropsIsRefused() throws Exception {
-        String rules = "rules: [{effect: %s, principal: 'User:guarded', pattern: guarded}]";
-        create("guarded", "requiredRuleFields: [effect]\n" + rules.formatted("deny"));
+        String rules =
+                "rules: [{effect: %s, operation: all, principal: 'User:guarded', pattern:"
+                        + " guarded}]";
+        create("guarded", rules.formatted("deny"));
         await("guarded", APPLIED);
 
         assertThat(change("guarded", rules.formatted("null"), "False Refused"))

@@ -14,14 +14,10 @@ import java.util.stream.Stream;
 /**
  * Finds variables that nothing has replaced, and that would be stored as text. Those that would
  * open access are problems. The others are warnings, because clients can create such names, and
- * their export must stay valid. No message repeats the text, which may be a real password.
+ * their export must stay valid. {@link SecretValue} checks the secrets.
  */
 final class Placeholders {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");
-
-    /** Also matches the syntax of PowerShell, Kubernetes and cmd.exe. */
-    private static final Pattern SECRET_VARIABLE =
-            Pattern.compile("(?:\\$env:|\\$\\(?|%(?=.*%))([A-Za-z_][A-Za-z0-9_]*)[)%]?");
 
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file|secret):");
     private static final Pattern TEMPLATE = Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}");
@@ -50,25 +46,9 @@ final class Placeholders {
 
     private void check(Kind kind, Resource resource, Field field) {
         JsonNode value = resource.get(field.name());
-        if (field.type() == Field.Type.SECRET) {
-            checkSecret(resource, field.name());
-        } else if (field.type() == Field.Type.TEXT || field.type() == Field.Type.TEXTS) {
+        if (field.type() == Field.Type.TEXT || field.type() == Field.Type.TEXTS) {
             (value.isArray() ? value.valueStream() : Stream.of(value))
                     .forEach(it -> checkText(kind, resource, field.name(), it.asText()));
-        }
-    }
-
-    private void checkSecret(Resource resource, String field) {
-        Matcher variable = SECRET_VARIABLE.matcher(resource.text(field).strip());
-        if (!variable.matches()) {
-            return;
-        }
-        String advice = "is not replaced, so that text would be the secret. Write ${env:NAME}";
-        if (isSet(resource, variable.group(1))) {
-            problems.add(
-                    resource.problem(field, "names an environment variable, but $NAME " + advice));
-        } else {
-            warnings.add(resource.problem(field, "looks like a variable, but $NAME " + advice));
         }
     }
 

@@ -18,7 +18,9 @@ final class SecretValue {
      */
     private static final Pattern PLACEHOLDER =
             Pattern.compile(
-                    "\\$\\{[^{}]*}|\\$?\\{\\{[^{}]*}}|<no value>|.*\\$\\{[a-z]+:.*",
+                    "\\$\\{[^{}]*}|\\$?\\{\\{[^{}]*}}|<no value>|.*\\$\\{[a-z]+:.*|"
+                            + "\\$NAME|\\$\\(NAME\\)|\\$env:NAME|%NAME%"
+                                    .replace("NAME", "[A-Za-z_][A-Za-z0-9_]*"),
                     Pattern.DOTALL);
 
     private SecretValue() {}

@@ -3,9 +3,11 @@
 package io.mortise.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.List;
@@ -17,15 +19,8 @@ final class PlaceholdersTest {
             quoteCharacter = '"',
             textBlock =
                     """
-                    users: [{name: a, password: $SET}]                                | 1 | 0
-                    users: [{name: a, signingSecret: $SET}]                           | 1 | 0
-                    users: [{name: a, password: '$SET '}]                             | 1 | 0
-                    users: [{name: a, password: '$(SET)'}]                            | 1 | 0
-                    users: [{name: a, password: '$env:SET'}]                          | 1 | 0
-                    users: [{name: a, password: '%SET%'}]                             | 1 | 0
                     rules: [{effect: deny, principal: 'User:a', pattern: '$SET/#'}]   | 1 | 0
                     rules: [{effect: deny, principal: 'User:a', pattern: '$other/#'}] | 0 | 0
-                    users: [{name: a, password: $hunter2}]                            | 0 | 1
                     users: [{name: a, password: a$SET}]                               | 0 | 0
                     users: [{name: a, password: '${env:SET}'}]                        | 0 | 0
                     users: [{name: a, groups: [b, '${env:SET}']}]                     | 1 | 0
@@ -48,6 +43,15 @@ final class PlaceholdersTest {
         assertThat(found.problems()).hasSize(problems);
         assertThat(found.warnings()).hasSize(warnings);
         assertThat(found.problems() + " " + found.warnings()).doesNotContain("hunter2", "SET");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$SET", "$SET ", "$(SET)", "$env:SET", "%SET%", "$hunter2"})
+    void aVariableIsNoSecret(String text) {
+        assertThatThrownBy(
+                        () -> Manifest.parse("m", "users: [{name: a, password: '" + text + "'}]"))
+                .hasMessageContaining("looks like a placeholder")
+                .hasMessageNotContainingAny("SET", "hunter2");
     }
 
     private static String resolve(String source, String scheme, String name) throws IOException {

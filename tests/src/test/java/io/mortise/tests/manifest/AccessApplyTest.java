@@ -28,15 +28,15 @@ import javax.crypto.spec.SecretKeySpec;
 /** Applying users and rules, and the rights of the caller. */
 final class AccessApplyTest extends TenantFixture {
     @Test
-    void passwordThatNamesAVariableIsRefusedIfThatIsSet() throws IOException {
+    void passwordThatNamesAVariableIsRefused() throws IOException {
         createTenant("variable", "");
         String apply = "apply " + file("users: [{name: web@$T, password: $WEB}]");
 
         assertThat(broker.run(Map.of("WEB", "secret"), apply).exits(2).err())
-                .contains("users[0].password: names an environment variable");
+                .contains("users[0].password: looks like a placeholder");
 
         assertThat(export()).doesNotContain("web@");
-        assertThat(broker.run(apply).exits(0).err()).contains("looks like a variable");
+        assertThat(broker.run(apply).exits(2).err()).contains("looks like a placeholder");
     }
 
     @Test

@@ -5,6 +5,7 @@ package io.mortise.kernel.plugin;
 import io.mortise.kernel.config.NearestName;
 import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.config.Quantity;
+import io.mortise.kernel.config.SecretValues;
 import io.mortise.kernel.plugin.PluginDescriptor.Setting;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -42,6 +43,13 @@ final class PluginSettingsValidator {
             throw refusal(
                     line + " is not a setting of " + descriptor.title() + hint(descriptor, key));
         }
+        String placeholder =
+                setting.secret() && !section.resolved().contains(key)
+                        ? SecretValues.findPlaceholder(given)
+                        : null;
+        if (placeholder != null) {
+            throw refusal(line + ": " + placeholder);
+        }
         String value =
                 switch (setting.type()) {
                     case "integer" -> Quantity.plain(key, given);
@@ -49,7 +57,10 @@ final class PluginSettingsValidator {
                     default -> given;
                 };
         if (!fits(setting.type(), value)) {
-            String shown = setting.secret() ? "(secret)" : "'" + value + "'";
+            String shown =
+                    setting.secret() || section.resolved().contains(key)
+                            ? "(secret)"
+                            : "'" + value + "'";
             String hint = setting.type().equals("integer") ? Quantity.hint(key) : "";
             throw refusal(
                     line + " is " + shown + ", which is not a valid " + setting.type() + hint);

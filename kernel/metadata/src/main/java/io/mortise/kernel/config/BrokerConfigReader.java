@@ -9,6 +9,7 @@ import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,9 +29,11 @@ public final class BrokerConfigReader {
     }
 
     private final String file;
+    private final SecretValues secrets;
 
-    private BrokerConfigReader(String file) {
+    private BrokerConfigReader(String file, Map<String, String> environment) {
         this.file = file;
+        this.secrets = new SecretValues(Path.of(file), environment);
     }
 
     /**
@@ -40,17 +43,18 @@ public final class BrokerConfigReader {
      * @param text the YAML text, or an empty string for the defaults
      */
     public static BrokerConfig read(String file, String text) throws ConfigException {
-        return read(file, Yaml.parse(file, text));
+        return read(file, Yaml.parse(file, text), System.getenv());
     }
 
-    static BrokerConfig read(String file, Yaml.Mapping root) throws ConfigException {
-        return new BrokerConfigReader(file).read(new Section(file, "", root));
+    static BrokerConfig read(String file, Yaml.Mapping root, Map<String, String> environment)
+            throws ConfigException {
+        return new BrokerConfigReader(file, environment).read(new Section(file, "", root));
     }
 
     /** Returns the valid top-level keys, which it collects by reading an empty configuration. */
     static Set<String> topLevel() throws ConfigException {
         var empty = new Section("", "", new Yaml.Mapping(1, Map.of(), Map.of()));
-        new BrokerConfigReader("").read(empty);
+        new BrokerConfigReader("", Map.of()).read(empty);
         return empty.known();
     }
 
@@ -192,7 +196,7 @@ public final class BrokerConfigReader {
     private Map<String, PluginSection> plugins(Section section) throws ConfigException {
         Map<String, PluginSection> plugins = new LinkedHashMap<>();
         for (String id : section.keys()) {
-            plugins.put(id, section.section(id).flattened());
+            plugins.put(id, secrets.readPlugin(section.section(id)));
         }
         return plugins;
     }

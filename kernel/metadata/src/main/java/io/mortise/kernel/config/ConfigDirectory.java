@@ -7,10 +7,6 @@ import io.mortise.kernel.runtime.WholeFile;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +17,6 @@ import java.util.Map;
  * @param environment the process's environment variables, whose settings override mortise.yaml
  */
 public record ConfigDirectory(Path path, Map<String, String> environment) {
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-
     public ConfigDirectory {
         environment = Map.copyOf(environment);
     }
@@ -39,7 +33,7 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
 
     /** Reads mortise.yaml and the environment, and uses defaults for settings that neither has. */
     public BrokerConfig config() throws ConfigException {
-        return BrokerConfigReader.read(file().toString(), root());
+        return BrokerConfigReader.read(file().toString(), root(), environment);
     }
 
     Yaml.Mapping root() throws ConfigException {
@@ -85,7 +79,7 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
             }
             return null;
         }
-        return decoded(file.toString(), bytes);
+        return ConfigText.decoded(file.toString(), bytes);
     }
 
     private static byte @Nullable [] bytes(Path file) throws ConfigException {
@@ -93,27 +87,6 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
             return WholeFile.readIfPresent(file);
         } catch (IOException e) {
             throw new ConfigException(e.getMessage());
-        }
-    }
-
-    /** Decodes UTF-8, or UTF-16 with a byte order mark, which some Windows editors write. */
-    static String decoded(String file, byte[] bytes) throws ConfigException {
-        boolean wide = bytes.length >= 2 && (bytes[0] & 0xFF ^ bytes[1] & 0xFF) == 1;
-        Charset charset =
-                wide && Math.max(bytes[0] & 0xFF, bytes[1] & 0xFF) == 0xFF
-                        ? StandardCharsets.UTF_16
-                        : StandardCharsets.UTF_8;
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        try {
-            String text = charset.newDecoder().decode(in).toString();
-            return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            int line = 1;
-            for (int i = 0; i < in.position(); i++) {
-                line += bytes[i] == '\n' ? 1 : 0;
-            }
-            throw new ConfigException(
-                    file + " line " + line + ": is not UTF-8 text: save the file as UTF-8");
         }
     }
 }

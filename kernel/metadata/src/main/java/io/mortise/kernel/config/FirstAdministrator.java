@@ -34,6 +34,11 @@ public record FirstAdministrator(String name, @Nullable String password) {
             throw new ConfigException(
                     PASSWORD + " and " + PASSWORD_FILE + " are both set: keep one of them");
         }
+        if (SecretValues.findPlaceholder(password) != null) {
+            throw new ConfigException(
+                    "%s looks like a placeholder, and would become the password itself. If it is the password, use %s"
+                            .formatted(PASSWORD, PASSWORD_FILE));
+        }
         // A secret written with echo ends with a line break, which is not part of the password.
         password = (file.isEmpty() ? password : read(file)).replaceFirst("[\r\n]+\\z", "");
         if (password.isEmpty() && !file.isEmpty()) {
@@ -60,7 +65,7 @@ public record FirstAdministrator(String name, @Nullable String password) {
 
     private static String read(String file) throws ConfigException {
         try {
-            return ConfigDirectory.decoded(file, WholeFile.read(Path.of(file)));
+            return ConfigText.decoded(file, WholeFile.read(Path.of(file)));
         } catch (IOException unreadable) {
             throw new ConfigException(PASSWORD_FILE + ": " + unreadable.getMessage());
         }

@@ -9,34 +9,41 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the secrets of users.yaml. A value is either the secret itself, or one reference: {@code
- * ${env:NAME}} or {@code ${file:PATH}}. Unlike a connector's settings, the file belongs to the
- * operator, so it may refer to any variable and any file.
+ * Reads the secrets of users.yaml and of the plugins in mortise.yaml. A value is either the secret
+ * itself, or one reference: {@code ${env:NAME}} or {@code ${file:PATH}}. Unlike a connector's
+ * settings, these files belong to the operator, so they may refer to any variable and any file.
  */
-final class SecretValues {
+public final class SecretValues {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file):([^{}]+)}");
 
     /**
      * Matches unresolved placeholders: shell or template syntax, or a reference inside other text.
      */
     private static final Pattern PLACEHOLDER =
-            Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}|.*\\$\\{(env|file):.*", Pattern.DOTALL);
+            Pattern.compile(
+                    "\\$\\{[^{}]*}|\\$?\\{\\{[^{}]*}}|<no value>|.*\\$\\{(env|file):.*|"
+                            + "\\$NAME|\\$\\(NAME\\)|\\$env:NAME|%NAME%"
+                                    .replace("NAME", "[A-Za-z_][A-Za-z0-9_]*"),
+                    Pattern.DOTALL);
 
-    private final Path usersFile;
+    private final Path file;
     private final Map<String, String> environment;
 
     /**
      * Creates a resolver for the secrets of one file.
      *
-     * @param usersFile the file against whose directory relative paths are resolved
+     * @param file the file against whose directory relative paths are resolved
      */
-    SecretValues(Path usersFile, Map<String, String> environment) {
-        this.usersFile = usersFile;
+    SecretValues(Path file, Map<String, String> environment) {
+        this.file = file;
         this.environment = environment;
     }
 
@@ -46,15 +53,43 @@ final class SecretValues {
         if (value == null) {
             return null;
         }
+        String secret = resolve(section, key, value);
+        String fault = secret == null ? findPlaceholder(value) : null;
+        if (fault != null) {
+            throw section.fault(key, fault);
+        }
+        return secret == null ? value : secret;
+    }
+
+    /** Returns the settings of a plugin, with each value resolved that is a reference. */
+    PluginSection readPlugin(Section section) throws ConfigException {
+        PluginSection written = section.flattened();
+        Map<String, String> settings = new HashMap<>(written.settings());
+        Set<String> resolved = new HashSet<>();
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            String secret = resolve(section, setting.getKey(), setting.getValue());
+            if (secret != null) {
+                setting.setValue(secret);
+                resolved.add(setting.getKey());
+            }
+        }
+        return new PluginSection(settings, written.variables(), resolved, written.where());
+    }
+
+    /** Returns why a text that is not a reference cannot be a secret, or null if it can. */
+    public static @Nullable String findPlaceholder(String text) {
+        return PLACEHOLDER.matcher(text.strip()).matches()
+                ? "the value looks like a placeholder, and would become the secret itself."
+                        + " Write ${env:NAME} or ${file:PATH} as the whole value"
+                : null;
+    }
+
+    /** Returns the secret to which a setting's value refers, or null if it is not a reference. */
+    private @Nullable String resolve(Section section, String key, String value)
+            throws ConfigException {
         Matcher reference = REFERENCE.matcher(value);
         if (!reference.matches()) {
-            if (PLACEHOLDER.matcher(value).matches()) {
-                throw section.fault(
-                        key,
-                        "the value looks like a placeholder, and would become the secret itself."
-                                + " Write ${env:NAME} or ${file:PATH} as the whole value");
-            }
-            return value;
+            return null;
         }
         String name = reference.group(2);
         String secret =
@@ -72,8 +107,8 @@ final class SecretValues {
 
     private String file(Section section, String key, String name) throws ConfigException {
         try {
-            Path file = usersFile.resolveSibling(HomePath.of(section, key, name));
-            return ConfigDirectory.decoded(file.toString(), WholeFile.read(file));
+            Path secret = file.resolveSibling(HomePath.of(section, key, name));
+            return ConfigText.decoded(secret.toString(), WholeFile.read(secret));
         } catch (IOException | InvalidPathException unreadable) {
             throw section.fault(key, String.valueOf(unreadable.getMessage()));
         }

@@ -103,7 +103,7 @@ final class UsersFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$ecret", "a${b}c", "${", "{}"})
+    @ValueSource(strings = {"$6$salt$hash", "$ecret!", "pa$word", "a${b}c", "${", "{}"})
     void otherPasswordsStayAsTheyAre(String password) throws Exception {
         assertThat(withPassword(password).password()).isEqualTo(password);
     }

@@ -32,8 +32,12 @@ export function path(parts: TemplateStringsArray, ...names: (string | number)[])
   return String.raw({ raw: parts }, ...names.map(segment));
 }
 
+/** The routes that concern the whole broker, and those of one connector, which may be of any tenant. */
+const WITHOUT_TENANT =
+  /^\/(logout|plugins|cluster|storage|profile|remote|tenants\/|connector-|connectors\/(?!(validate|test|try)$))/;
+
 function url(resource: string, query: Query = {}): string {
-  const tenant = session.value?.tenant;
+  const tenant = WITHOUT_TENANT.test(resource) ? null : session.value?.tenant;
   const pairs = Object.entries({ tenant: tenant === "default" ? null : tenant, ...query })
     .filter(([, value]) => value != null && value !== "")
     .map(([name, value]) => `${name}=${encodeURIComponent(value!)}`);

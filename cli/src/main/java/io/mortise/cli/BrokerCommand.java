@@ -24,11 +24,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** The base class of commands that send requests to the broker. */
 @Command(mixinStandardHelpOptions = true)
 abstract class BrokerCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 100;
+
+    /** The commands and groups of commands that concern the whole broker. */
+    private static final Pattern WITHOUT_TENANT =
+            Pattern.compile(
+                    "\\S+ (audit|backup|cluster|console|plugin|profile|remote|storage|tenant"
+                            + "|connector (catalog|install|uninstall|list|pool|types))( .*)?");
 
     @Spec private @Nullable CommandSpec spec;
     private @Nullable PrintWriter out;
@@ -52,6 +59,13 @@ abstract class BrokerCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
+        if (tenant != null
+                && spec != null
+                && WITHOUT_TENANT.matcher(spec.qualifiedName()).matches()) {
+            throw CommandFailure.misused(
+                    "'%s' concerns the whole broker, so it takes no --tenant"
+                            .formatted(spec.qualifiedName()));
+        }
         try (HttpAdminApi http = remote.open(environment(), data != null, timeout())) {
             run(
                     http == null

@@ -100,7 +100,7 @@ final class MosquittoImportCommand extends BrokerCommand {
         } catch (CommandFailure refused) {
             // A caller who may not describe the tenant can only import into one that has rules.
             if (refused.status() == HTTP_NOT_FOUND) {
-                broker.send("PUT", path, ControlClient.MAPPER.createObjectNode());
+                broker.api().send("PUT", path, ControlClient.MAPPER.createObjectNode());
                 out().println("tenant '" + tenant + "' is created");
             } else if (refused.status() != HTTP_FORBIDDEN) {
                 throw refused;

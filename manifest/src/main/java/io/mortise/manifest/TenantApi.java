@@ -39,7 +39,12 @@ final class TenantApi {
 
     /** Sends a request. Thread-safe. */
     JsonNode send(String method, String path, @Nullable JsonNode body) {
-        JsonNode response = api.send(method, AdminApi.withParameter(path, "tenant", tenant), body);
+        return sendToBroker(method, AdminApi.withParameter(path, "tenant", tenant), body);
+    }
+
+    /** Like {@link #send}, for a route that concerns the whole broker. */
+    JsonNode sendToBroker(String method, String path, @Nullable JsonNode body) {
+        JsonNode response = api.send(method, path, body);
         if (response.hasNonNull("warning")) {
             warnings.accept(response.path("warning").asText());
         }

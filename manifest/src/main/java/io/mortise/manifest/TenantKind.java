@@ -107,7 +107,7 @@ final class TenantKind implements Kind {
                         name(),
                         name,
                         details),
-                () -> planner.api().send("PUT", TenantApi.path("tenants", name), body));
+                () -> planner.api().sendToBroker("PUT", TenantApi.path("tenants", name), body));
     }
 
     /**

@@ -70,38 +70,22 @@ class UndeclaredParametersTest {
     }
 
     @Test
-    void everyRouteThatDeletesPurgesOrResetsRefusesNarrowingParameters() throws Exception {
+    void everyChangingRouteRefusesAnUnknownParameter() throws Exception {
         List<String> checked = new ArrayList<>();
         for (Map.Entry<String, JsonNode> route :
                 api.unchecked("/openapi.json").path("paths").properties()) {
-            String method =
-                    route.getKey().matches(".*/(delete|purge|reset|replay|sync|rebuild)")
-                            ? "post"
-                            : "delete";
-            if (route.getValue().has(method)) {
-                String path = route.getKey().replaceAll("\\{\\w+}", "1");
-                for (String name :
-                        List.of(
-                                "limit",
-                                "topic",
-                                "preview",
-                                "dryRun",
-                                "dry_run",
-                                "vhost",
-                                "virtual_host")) {
-                    assertThat(
-                                    send(
-                                                    400,
-                                                    method.toUpperCase(Locale.ROOT),
-                                                    path + "?" + name + "=1")
-                                            .body())
-                            .contains("unknown parameter '" + name + "'");
+            String path = route.getKey().replaceAll("\\{\\w+}", "1");
+            for (String method : List.of("post", "put", "patch", "delete")) {
+                if (route.getValue().has(method) && !path.equals("/login")) {
+                    assertThat(send(400, method.toUpperCase(Locale.ROOT), path + "?vhost=1").body())
+                            .contains("unknown parameter 'vhost'");
+                    checked.add(path);
                 }
-                checked.add(path);
             }
         }
         assertThat(checked)
-                .contains("/queues/1/purge", "/groups/1/reset", "/plugins/1", "/profile");
+                .contains("/queues/1/purge", "/groups/1/reset", "/plugins/1", "/users/1");
+        send(400, "POST", "/login-links?tenant=acme");
     }
 
     @Test
@@ -110,8 +94,10 @@ class UndeclaredParametersTest {
         for (String name :
                 List.of("tennant", "Tenant", "tenant_id", "tenat", "tanent", "tenet", "x-tenant")) {
             assertThat(send(400, "DELETE", "/topics/orders?" + name + "=acme").body())
-                    .contains("did you mean 'tenant'?");
+                    .contains("unknown parameter '" + name + "'");
         }
+        assertThat(send(400, "PUT", "/users/boss?tennant=acme", "{\"generate\": true}").body())
+                .contains("did you mean 'tenant'?");
         send(400, "DELETE", "/topics/orders?froce=true");
         api.get("/topics/orders");
         assertThat(warnings("DELETE", "/topics/orders?tenant=default&force=true")).isEmpty();
@@ -126,11 +112,11 @@ class UndeclaredParametersTest {
         }
         api.get("/topics/invoices");
 
-        send(200, "DELETE", "/topics/invoices", "{\"tenant\": \"default\", \"why\": \"old\"}");
+        send(200, "DELETE", "/topics/invoices", "{}");
     }
 
     @Test
-    void otherParametersGetAWarning() throws Exception {
+    void onlyAReadIgnoresAParameterAndWarnsOfIt() throws Exception {
         try (Connection connection = api.amqp("filler")) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("jobs", true, false, false, Map.of());
@@ -139,18 +125,16 @@ class UndeclaredParametersTest {
             channel.waitForConfirmsOrDie();
 
             send(400, "POST", "/queues/jobs/purge?limit=0");
+            send(400, "POST", "/queues/jobs/purge?_=123");
             assertThat(channel.messageCount("jobs")).isEqualTo(1);
-            assertThat(warnings("POST", "/queues/jobs/purge?_=123&host=a&x%0D%0A%22=1"))
+            assertThat(warnings("GET", "/topics?_=123&host=a&x%0D%0A%22=1"))
                     .containsExactly(
                             "299 - \"unknown parameter '_' was ignored\"",
                             "299 - \"unknown parameter 'host' was ignored\"",
                             "299 - \"unknown parameter 'x%0D%0A%22' was ignored\"");
-            assertThat(channel.messageCount("jobs")).isZero();
         }
         assertThat(warnings("GET", "/topics?tennant=acme&limit=1")).hasSize(1);
         assertThat(warnings("GET", "/health?_=1")).hasSize(1);
-        // The console sends the selected tenant with every request.
-        assertThat(warnings("DELETE", "/profile?tenant=acme")).hasSize(1);
     }
 
     @Test
@@ -163,11 +147,13 @@ class UndeclaredParametersTest {
             assertThat(send(400, "DELETE", path + "?tenant=acme").body())
                     .contains("belongs to tenant 'default'");
         }
+        send(400, "POST", "/connectors/c/resume?tenant=acme");
         assertThat(warnings("DELETE", "/connectors/c?tenant=default")).isEmpty();
     }
 
     @Test
     void aRuleOfAnotherTenantIsNotDeleted() throws Exception {
+        api.post("/rules", "{'principal': 'User:*', 'resource': 'all', 'pattern': '*'}");
         for (String query : List.of("", "?tenant=acme")) {
             api.post("/rules?tenant=acme", "{'principal': 'User:ann', 'pattern': 'orders'}");
             String path = "/rules/" + api.get("/rules?tenant=acme").at("/rules/0/id").asText();

@@ -336,6 +336,10 @@ public final class AdminRouter implements Administration {
             throws Exception {
         for (AdminResource resource : resources) {
             if (resource.owns(request.path())) {
+                if (rights.isConfined()) {
+                    rights.requireNotForeign(
+                            new AdminCall(request, rights, Map.of(), idle).tenant());
+                }
                 undeclared.check(request);
                 return resource.handle(rights, request);
             }

@@ -22,6 +22,7 @@ import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Operation;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -84,14 +86,19 @@ final class ConnectorRoutes {
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.CONNECTOR);
         Right delete = Right.to(Operation.DELETE, ResourceType.CONNECTOR);
         String one = "/connectors/{name}";
-        router.route("GET", one, describe, call -> routes.row(call.variable("name")));
+        router.route(
+                "GET",
+                one,
+                describe,
+                routes.inNamedTenant(call -> routes.row(call.variable("name"))));
         router.route("DELETE", one, delete, routes.entering(routes::remove));
         String positions = one + "/positions";
         router.route(
                 "GET",
                 positions,
                 describe,
-                routes.limited(call -> routes.positions(call.variable("name"))));
+                routes.inNamedTenant(
+                        routes.limited(call -> routes.positions(call.variable("name")))));
         routes.altering(router, "PATCH", one, routes.limited(routes::update));
         routes.altering(
                 router, "POST", one + "/pause", routes.limited(call -> routes.pause(call, true)));
@@ -108,7 +115,8 @@ final class ConnectorRoutes {
                 one + "/source-access",
                 routes.limited(call -> connectors.sourceAccess(call.variable("name"))));
         routes.altering(router, "POST", one + "/verification", routes.limited(routes::verify));
-        router.route("GET", one + "/verification", describe, routes::verification);
+        router.route(
+                "GET", one + "/verification", describe, routes.inNamedTenant(routes::verification));
         routes.altering(router, "POST", one + "/promote", routes.limited(routes::promote));
         routes.altering(router, "POST", one + "/revert", routes.limited(routes::revert));
         routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
@@ -125,19 +133,27 @@ final class ConnectorRoutes {
 
     /** Refuses a caller from whom the tenant of the connector named in the path is isolated. */
     private AdminHandler entering(AdminHandler handler) {
+        return inNamedTenant(
+                call -> {
+                    owner(call).ifPresent(call.rights()::requireNotShutOut);
+                    return handler.handle(call);
+                });
+    }
+
+    /** Refuses a request that names another tenant than that of the connector in the path. */
+    private AdminHandler inNamedTenant(AdminHandler handler) {
         return call -> {
-            for (ConnectorDefinition connector : connectors.all()) {
-                if (connector.name().equals(call.variable("name"))) {
-                    call.rights().requireNotShutOut(connector.tenant());
-                }
-            }
+            String connector = "connector '" + call.variable("name") + "'";
+            owner(call).ifPresent(it -> call.refuseOtherTenant(it, connector));
             return handler.handle(call);
         };
     }
 
-    private void requireNamedTenant(AdminCall call) {
-        String name = call.variable("name");
-        call.refuseOtherTenant(existing(name).tenant(), "connector '" + name + "'");
+    private Optional<TenantId> owner(AdminCall call) {
+        return connectors.all().stream()
+                .filter(it -> it.name().equals(call.variable("name")))
+                .map(ConnectorDefinition::tenant)
+                .findFirst();
     }
 
     /** Limits a handler that waits for the connector named in the path. */
@@ -374,7 +390,6 @@ final class ConnectorRoutes {
     }
 
     private @Nullable Object remove(AdminCall call) {
-        requireNamedTenant(call);
         if (!call.query("force").flag("force")) {
             connectors.linkControl().requireDispensable(existing(call.variable("name")));
         }
@@ -420,7 +435,6 @@ final class ConnectorRoutes {
 
     private Object reset(AdminCall call) {
         String name = call.variable("name");
-        requireNamedTenant(call);
         connectors.reset(name);
         return positions(name);
     }
@@ -433,7 +447,6 @@ final class ConnectorRoutes {
 
     /** Returns the link named in the path, if the caller has the rights to create it. */
     private ConnectorDefinition judgedLink(AdminCall call) {
-        requireNamedTenant(call);
         ConnectorDefinition link = existing(call.variable("name"));
         judgeTopics(call, link);
         return link;

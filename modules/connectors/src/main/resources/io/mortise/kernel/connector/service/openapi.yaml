@@ -101,7 +101,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     get:
       operationId: getConnector
       tags: [connectors]
@@ -132,14 +132,13 @@ paths:
       summary: Delete a connector
       description: Needs `delete` on the connector. A link is refused while its deletion could lose records.
       parameters:
-        - {$ref: '#/components/parameters/owningTenant'}
         - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
       responses:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/pause:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: pauseConnector
       tags: [connectors]
@@ -150,7 +149,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/resume:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: resumeConnector
       tags: [connectors]
@@ -161,7 +160,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/restart:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: restartConnector
       tags: [connectors]
@@ -172,7 +171,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/replay:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: replayConnector
       tags: [connectors]
@@ -183,7 +182,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/source-access:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: readSourceAccess
       tags: [connectors]
@@ -203,7 +202,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/sync:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: syncConnector
       tags: [connectors]
@@ -214,7 +213,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/verification:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     get:
       operationId: getLinkVerification
       tags: [connectors]
@@ -228,7 +227,6 @@ paths:
       tags: [connectors]
       summary: Start to compare a link's topics with their source
       description: Needs `alter` on the connector, and the rights to its topics and groups. Replaces its previous verification.
-      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       requestBody:
         content:
           application/json:
@@ -242,13 +240,12 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/promote:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: promoteLink
       tags: [connectors]
       summary: Make a link's topics writable
       description: Needs `alter` on the connector, and the rights to its topics and groups; with `reverse` also `read` on the topics. Repeat the request until it is `done`.
-      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       requestBody:
         content:
           application/json:
@@ -264,13 +261,12 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/revert:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: revertLink
       tags: [connectors]
       summary: Return a link's promoted topics and moved groups to the source
       description: Needs the same rights as a promotion with `reverse`. Repeat the request until it is `done`.
-      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       requestBody:
         content:
           application/json:
@@ -285,7 +281,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/tasks/{task}/restart:
-    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: restartConnectorTask
       tags: [connectors]
@@ -296,7 +292,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/test:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: testConnector
       tags: [connectors]
@@ -307,7 +303,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/try:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: tryConnector
       tags: [connectors]
@@ -327,7 +323,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/positions:
-    parameters: [{$ref: '#/components/parameters/name'}]
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     get:
       operationId: getConnectorPositions
       tags: [connectors]
@@ -358,7 +354,6 @@ paths:
       tags: [connectors]
       summary: Reset all positions of a paused connector to the start
       description: Needs `alter` on the connector.
-      parameters: [{$ref: '#/components/parameters/owningTenant'}]
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
         default: {$ref: '#/components/responses/Refused'}

@@ -132,8 +132,8 @@ state:
 
 security:
   # Whether clients without credentials are accepted. The access rules still apply to them. To listen beyond loopback,
-  # this must be false and a user must exist. A file users.yaml beside this one adds users and rules at each start.
-  # See docs/administration/users-and-rules.md.
+  # this must be false and a user must exist. A file users.yaml beside this one supplies users and rules, and each
+  # start applies its edits. See docs/administration/users-and-rules.md.
 #  anonymous: true
   # With "authoritative", each start also removes the users and rules that are not in users.yaml, and resets passwords
   # to those in the file.

@@ -70,12 +70,28 @@ export async function aLinkWorksOnce(token) {
 }
 
 export async function createUsers() {
+  const keep = { "Add rules that let clients without a password go on": true };
+  for (const [list, button, action, fields, cause] of [
+    ["rules", "Add rule", "Add", { User: "ann", Pattern: "a/#/b" }, "a/#/b"],
+    ["users", "Create user", "Create", { Name: "two words", Password: PASSWORD }, "without spaces"],
+  ]) {
+    await open(list);
+    await press(button);
+    await fill({ ...fields, ...keep });
+    await refused(async () => {
+      await press(action, dialog);
+      await see(cause, dialog.getByRole("alert"));
+    });
+    await closeDialog();
+  }
+  await open("rules");
+  await see("Access is open");
   await open("users");
   await see("Access is open");
   await press("Create user");
   await see("This ends open access", dialog);
   await accessible();
-  await fill({ "Add rules that let clients without a password go on": true });
+  await fill(keep);
   for (const [Name, Role] of [
     ["ada", "administrator"],
     ["otto", "reader"],

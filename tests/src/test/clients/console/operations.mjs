@@ -168,19 +168,3 @@ export async function tenants() {
   await press("Delete team");
   await submit("Delete tenant", "Deleted tenant team");
 }
-
-export async function theUsersFileUndoesADeletion(user) {
-  await open("users");
-  await press("Create user");
-  await fill({ Name: user, Password: "a password" });
-  await submit("Create", `Created user ${user}`);
-  await press(`Delete ${user}`);
-  await submit("Delete user", `But users.yaml has the user '${user}'`);
-  await open("rules");
-  await press("Add rule");
-  await fill({ User: user, Operation: "write", Pattern: "filed" });
-  await submit("Add", "Added the rule");
-  await fill({ "Search rules": "filed" }, main);
-  await press("Delete", row("filed"));
-  await submit("Delete rule", "But users.yaml has this rule");
-}

@@ -23,6 +23,7 @@ import {
   open,
   page,
   press,
+  refused,
   row,
   see,
   submit,
@@ -175,16 +176,23 @@ export async function anotherTenant() {
     await submit("Show", `Showing tenant ${to}`);
   };
   await open("topics");
+  await press("Tenant: default", page);
+  await fill({ Tenant: "acmee" });
+  await refused(async () => {
+    await press("Show", dialog);
+    await see("no tenant 'acmee'", dialog);
+  });
+  await closeDialog();
   await show("default", "acme");
-  await see("No topics yet");
+  await see("first-of-acme");
   await press("Create topic");
-  await fill({ Name: "of-acme" });
+  await fill({ Name: "made-in-acme" });
   await submit("Create", "Created topic");
   await open("topics");
-  await see("of-acme");
+  await see("made-in-acme");
   await show("acme", "default");
   await see("orders");
-  assert.equal(await row("of-acme").count(), 0);
+  assert.equal(await row("made-in-acme").count(), 0);
 }
 
 /** Behind a reverse proxy that serves the broker below /broker/. */

@@ -173,16 +173,16 @@ function AddRule({ open }: { open: boolean }) {
     patternType: "",
     host: "",
   });
-  const { warning, prepare } = useEndOfOpenAccess(open);
+  const { warning, rules } = useEndOfOpenAccess(open);
   const add = async () => {
     const { kind, user, patternType, host, ...rest } = form;
-    await prepare();
-    await change("POST", "/rules", {
+    const rule = {
       ...rest,
       principal: user.startsWith(`${kind}:`) ? user : `${kind}:${user}`,
       patternType: patternType || undefined,
       host: host || undefined,
-    });
+    };
+    await change("POST", "/rules", [...rules, rule]);
     return "Added the rule";
   };
   return (

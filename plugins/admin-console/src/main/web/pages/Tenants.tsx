@@ -20,9 +20,9 @@ export const changesTenant = () => !!me.value?.owner || (me.value?.role === "adm
 
 export const managesTenants = () => actsAs("administrator") && !confined();
 
-/** Makes all pages show a tenant, unless the broker refuses its name. */
+/** Makes all pages show a tenant, if it exists. */
 export async function showTenant(name: string): Promise<string> {
-  await get("/topics", { tenant: name, limit: 1 });
+  await get(path`/tenants/${name}`);
   session.set({ ...session.value!, tenant: name });
   return `Showing tenant ${name}`;
 }

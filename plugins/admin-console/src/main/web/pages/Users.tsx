@@ -3,7 +3,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { change, path } from "../api/client";
+import { change, path, request } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { Role } from "../api/types";
@@ -19,6 +19,10 @@ interface User {
   name: string;
   role: Role | null;
   groups?: string[];
+}
+
+interface Validated {
+  results: { errors: { message: string }[] }[];
 }
 
 /** `open`: there is no user or rule, so every client may do everything. */
@@ -66,7 +70,7 @@ export function AccessPage({
   );
 }
 
-/** The warning before the first user or rule. `prepare` comes before that is added. */
+/** The warning before the first user or rule. `rules` are those that keep anonymous clients working. */
 export function useEndOfOpenAccess(open: boolean) {
   const [keep, setKeep] = useState(false);
   const warning = open && (
@@ -78,9 +82,7 @@ export function useEndOfOpenAccess(open: boolean) {
       <Checkbox label="Add rules that let clients without a password go on" checked={keep} onChange={setKeep} />
     </Note>
   );
-  const prepare = async () =>
-    keep && (await change("POST", "/rules", { principal: "User:ANONYMOUS", resource: "all", pattern: "*" }));
-  return { warning, prepare };
+  return { warning, rules: keep ? [{ principal: "User:ANONYMOUS", resource: "all", pattern: "*" }] : [] };
 }
 
 export function Users() {
@@ -94,7 +96,8 @@ export function Users() {
         <b>
           <Text value={name} />
         </b>{" "}
-        can no longer log in, and its connections are closed.
+        can no longer log in, and its connections are closed. Its role and the rules that allow it something are deleted
+        too.
       </>,
       async () => {
         const { warning } = await change<{ warning?: string }>("DELETE", path`/users/${name}`);
@@ -159,16 +162,22 @@ export function Users() {
 function CreateUser({ users, open }: { users: User[]; open: boolean }) {
   const [form, field] = useForm({ name: "", password: "", role: "", groups: "" });
   const [generate, setGenerate] = useState(false);
-  const { warning, prepare } = useEndOfOpenAccess(open);
+  const { warning, rules } = useEndOfOpenAccess(open);
   const create = async () => {
     // The broker would give the existing user the new password.
     if (users.some((it) => it.name === form.name)) throw new Error(`The user '${form.name}' exists already.`);
-    await prepare();
+    const rights = { role: form.role || null, groups: form.groups ? groupsIn(form.groups) : undefined };
+    if (rules.length) {
+      // The rules come first, so that no client is refused meanwhile, but only for a valid user.
+      const user = { name: form.name, password: form.password || "generated", ...rights };
+      const { results } = await request<Validated>("POST", "/users/validate", [user]);
+      if (results[0].errors.length) throw new Error(results[0].errors[0].message);
+      await change("POST", "/rules", rules);
+    }
     const credential = generate ? { generate } : { password: form.password };
     const { secret } = await change<{ secret?: string }>("PUT", path`/users/${form.name}`, {
       ...credential,
-      role: form.role || null,
-      groups: form.groups ? groupsIn(form.groups) : undefined,
+      ...rights,
     });
     if (!secret) return `Created user ${form.name}`;
     openDialog(<Secret name={form.name} secret={secret} />);

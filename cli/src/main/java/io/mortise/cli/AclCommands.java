@@ -104,6 +104,7 @@ final class AclCommands {
 
         @Override
         void run(ControlClient broker) {
+            broker.requireTenant();
             ObjectNode body =
                     ControlClient.MAPPER
                             .createObjectNode()

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -69,6 +70,22 @@ final class ControlClient {
 
     @Nullable String tenant() {
         return tenant;
+    }
+
+    /**
+     * Fails if the tenant does not exist. A user or a rule for a misspelt name would otherwise
+     * create a tenant without isolation.
+     */
+    void requireTenant() {
+        try {
+            if (tenant != null) {
+                get("/tenants/" + AdminApi.encode(tenant));
+            }
+        } catch (CommandFailure refused) {
+            if (refused.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw refused;
+            }
+        }
     }
 
     JsonNode get(String path) {

@@ -97,6 +97,7 @@ final class UserCommands {
                 throw CommandFailure.misused(
                         "--generate and --password-stdin cannot be used together");
             }
+            broker.requireTenant();
             var body = ControlClient.MAPPER.createObjectNode();
             if (generate) {
                 body.put("generate", true);
@@ -198,6 +199,7 @@ final class UserCommands {
             if (stdin && remove) {
                 throw CommandFailure.misused("--remove and --stdin cannot be used together");
             }
+            broker.requireTenant();
             var body = ControlClient.MAPPER.createObjectNode();
             if (stdin || remove) {
                 body.put("signingSecret", remove ? null : Put.fromStdin());
@@ -215,14 +217,23 @@ final class UserCommands {
         }
     }
 
-    @Command(name = "delete", description = "Removes a user.")
+    @Command(
+            name = "delete",
+            description = "Removes a user with its role and the rules that allow it something.")
     static final class Delete extends BrokerCommand {
         @Parameters(paramLabel = "NAME")
         private String name = "";
 
+        @Option(
+                names = "--keep-rules",
+                description = "Keeps the role and the rules for the next user of this name.")
+        private boolean keepRules;
+
         @Override
         void run(ControlClient broker) {
-            showWarning(broker.delete("/users/" + encoded(name)));
+            showWarning(
+                    broker.delete(
+                            "/users/" + encoded(name) + (keepRules ? "?keepRules=true" : "")));
             out().println("user '" + name + "' is removed");
         }
     }

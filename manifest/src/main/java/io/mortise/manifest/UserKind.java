@@ -186,22 +186,27 @@ final class UserKind implements Kind {
         }
     }
 
-    /** Removes the role first, which would otherwise pass to the next user of that name. */
+    /** The user's rules go with it, unless the manifest declares some. Its role always goes. */
     private void delete(Planner planner, AccessState access, String name) {
         Set<String> groups =
                 texts(Objects.requireNonNull(access.storedUsers().get(name)).path("groups"));
         access.order()
                 .add(new RuleOrder.UserChange(name, Change.Action.DELETE, false, groups, Set.of()));
+        boolean keepsRules =
+                access.declaredRules().values().stream()
+                        .anyMatch(it -> it.principal().equals(StoredRule.USER + name));
         Runnable requests =
                 () -> {
-                    if (!access.roleRules(name).isEmpty()) {
+                    if (keepsRules && !access.roleRules(name).isEmpty()) {
                         send(
                                 planner.api(),
                                 access,
                                 name,
                                 JsonNodeFactory.instance.objectNode().putNull("role"));
                     }
-                    planner.api().send("DELETE", TenantApi.path("users", name), null);
+                    String path = TenantApi.path("users", name);
+                    planner.api()
+                            .send("DELETE", keepsRules ? path + "?keepRules=true" : path, null);
                 };
         access.add(
                 new Step(

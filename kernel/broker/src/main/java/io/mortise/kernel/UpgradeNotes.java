@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.StoredImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.security.RuleFindings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +169,9 @@ final class UpgradeNotes {
         }
         List<Note> later = NOTES.stream().filter(it -> it.version() >= version).toList();
         try {
-            new UpgradeNotes(config, StoredImage.read(files)).select(later, lines);
+            MetadataImage image = StoredImage.read(files);
+            new UpgradeNotes(config, image).select(later, lines);
+            lines.addAll(RuleFindings.of(image));
         } catch (IOException | RuntimeException _) {
             later.stream()
                     .map(it -> PAGES.get(it.version()))
@@ -180,6 +183,12 @@ final class UpgradeNotes {
                                                     + it
                                                     + ": all of it, because the metadata cannot be"
                                                     + " read here"));
+        }
+        Map<String, String> jwt = config.plugin("auth-jwt").settings();
+        if (!jwt.isEmpty() && !jwt.containsKey("audience")) {
+            lines.add(
+                    "plugins.auth-jwt.audience is not set, so tokens that name one will be"
+                            + " refused");
         }
         return lines;
     }

@@ -92,8 +92,18 @@ public interface AccessControl {
     }
 
     /**
+     * Returns true if a user of the client's tenant has a right to administer the broker that the
+     * client lacks, as a user of a higher role has. The client must then not create, change or
+     * remove that user or its rules. This must not be called on an event loop.
+     *
+     * @param host the client's address
+     * @param user the name of a user, who need not be stored
+     */
+    boolean isOutrankedBy(Principal client, String host, String user);
+
+    /**
      * Removes and adds rules atomically. Removing a rule that does not exist, or adding one that
-     * exists, is not an error.
+     * exists, is not an error. The stage fails if no user and no rule would remain.
      */
     CompletionStage<Void> change(Collection<AccessRule> removed, Collection<AccessRule> added);
 }

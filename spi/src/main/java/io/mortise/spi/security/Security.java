@@ -178,6 +178,23 @@ public interface Security {
     }
 
     /**
+     * Returns a test for the record keys whose addresses in a topic are denied, as {@code
+     * factory/+/set} denies the key {@code press/set} in {@code factory}. A protocol that addresses
+     * whole topics needs this in addition to {@link #allowed}: it refuses to read a topic with a
+     * denied part, and tests the key of each record that it writes.
+     *
+     * <p>This is fast enough for each request. The test is thread-safe, and valid as long as {@link
+     * #version} is unchanged.
+     *
+     * @param operation {@code READ} or {@code WRITE}
+     * @return null if no rule can deny a part of the topic
+     */
+    default @Nullable Predicate<byte[]> deniedKeys(
+            Principal principal, String host, Operation operation, String topic) {
+        return null; // default for a broker without access rules
+    }
+
+    /**
      * Returns true if one of the selected allow rules matches a request, or if the principal needs
      * no rule. Deny rules are ignored, so the caller also checks {@link #denials}. Each call
      * compiles the principal's rules: do not call it per message.

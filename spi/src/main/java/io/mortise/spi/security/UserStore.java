@@ -73,7 +73,11 @@ public interface UserStore {
                         });
     }
 
-    /** Removes a user. The stage fails with {@code UNKNOWN_RESOURCE} if the user does not exist. */
+    /**
+     * Removes a user and the rules that allow it something by name. The stage fails with {@code
+     * UNKNOWN_RESOURCE} if the user does not exist, and with {@code INVALID_REQUEST} if no user and
+     * no rule would remain.
+     */
     CompletionStage<Void> remove(TenantId tenant, String name);
 
     /**

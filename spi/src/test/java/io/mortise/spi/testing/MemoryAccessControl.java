@@ -8,6 +8,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ public final class MemoryAccessControl implements AccessControl {
     @Override
     public UserStore users() {
         return users;
+    }
+
+    @Override
+    public boolean isOutrankedBy(Principal client, String host, String user) {
+        return false;
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -96,15 +97,27 @@ final class KafkaPath implements AccessPath {
                             topic,
                             topic,
                             stage.model().write(user, topic),
-                            it -> produce(topic, it));
+                            it -> produce(topic, null, it));
+        }
+        for (String address : stage.sample(stage.topology().keyedTargets())) {
+            Verdict verdict = stage.model().writeRecord(user, address);
+            byte[] key = Names.key(address).getBytes(UTF_8);
+            stage.probes()
+                    .write(
+                            PATH,
+                            user,
+                            address,
+                            address,
+                            verdict,
+                            it -> produce(Names.topic(address), key, it));
         }
     }
 
-    private boolean produce(String topic, String text) throws IOException {
+    private boolean produce(String topic, byte @Nullable [] key, String text) throws IOException {
         var records =
                 MemoryRecords.withRecords(
-                        Compression.NONE,
-                        new SimpleRecord(System.currentTimeMillis(), text.getBytes(UTF_8)));
+                        stage.pick(List.of(Compression.NONE, Compression.gzip().build())),
+                        new SimpleRecord(System.currentTimeMillis(), key, text.getBytes(UTF_8)));
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
         request.topicData()
                 .add(

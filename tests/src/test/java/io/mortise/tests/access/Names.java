@@ -13,6 +13,11 @@ final class Names {
         return address.startsWith("/") ? CATCH_ALL : address.split("/", 2)[0];
     }
 
+    /** Returns the record key of an address that has several levels. */
+    static String key(String address) {
+        return address.startsWith("/") ? address : address.split("/", 2)[1];
+    }
+
     /** Returns true for the topics of AMQP and of RocketMQ's groups, and for their addresses. */
     static boolean isInternal(String name) {
         return name.startsWith("amq.") || name.startsWith("rocketmq.");

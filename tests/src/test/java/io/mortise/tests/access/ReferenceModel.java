@@ -3,7 +3,6 @@
 package io.mortise.tests.access;
 
 import io.mortise.tests.access.Rule.Kind;
-import io.mortise.tests.access.Rule.PatternType;
 
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +38,7 @@ final class ReferenceModel {
     Verdict readAddress(User user, Message message) {
         return Verdict.of(allows(user, READ, Kind.TOPIC, message.address()))
                 .and(source(user, message.address()))
-                .and(copies(user, message.topic(), List.of(message), false));
+                .and(copies(user, message.topic(), List.of(message)));
     }
 
     /** Naming a topic in a request to read, whatever messages it holds. */
@@ -47,27 +46,34 @@ final class ReferenceModel {
         return Verdict.of(allows(user, READ, Kind.TOPIC, topic)).and(source(user, topic));
     }
 
-    /** Reading a whole topic, as Kafka and RocketMQ do. A denial of a part has no effect. */
+    /** Reading a whole topic, as Kafka, RocketMQ and connectors do. That needs every address. */
     Verdict readTopic(User user, String topic) {
-        return readAll(user, topic, true);
+        List<Message> messages = topology.inTopic(topic);
+        return messages.stream()
+                .map(it -> source(user, it.address()))
+                .reduce(nameTopic(user, topic), Verdict::and)
+                .and(copies(user, topic, messages))
+                .and(Verdict.of(!deniesPartOf(user, READ, topic)));
     }
 
     /** Reading the retry or dead-letter topic of a group with RocketMQ. */
     Verdict readAsGroupMember(User user, Message message) {
+        String origin = Objects.requireNonNull(message.origin());
         return Verdict.of(
-                !denies(user, READ, Kind.TOPIC, Objects.requireNonNull(message.origin())));
-    }
-
-    /** Reading a topic with a connector, which needs every address of it. */
-    Verdict readWithConnector(User user, String topic) {
-        return readAll(user, topic, false).and(Verdict.of(!deniesPartOf(user, READ, topic)));
+                !denies(user, READ, Kind.TOPIC, origin) && !deniesPartOf(user, READ, origin));
     }
 
     Verdict writeWithConnector(User user, String topic) {
         return write(user, topic).and(Verdict.of(!deniesPartOf(user, WRITE, topic)));
     }
 
-    /** Writing to an address, or with Kafka and RocketMQ to a whole topic. */
+    /** Writing a record with the key of an address, as Kafka and RocketMQ do. */
+    Verdict writeRecord(User user, String address) {
+        return write(user, Names.topic(address))
+                .and(Verdict.of(!denies(user, WRITE, Kind.TOPIC, address)));
+    }
+
+    /** Writing to an address, or without a key to a topic. */
     Verdict write(User user, String address) {
         return Verdict.of(allows(user, WRITE, Kind.TOPIC, address)).and(destination(user, address));
     }
@@ -110,14 +116,6 @@ final class ReferenceModel {
                                 : Verdict.ALLOW);
     }
 
-    private Verdict readAll(User user, String topic, boolean wholeTopicsOnly) {
-        List<Message> messages = topology.inTopic(topic);
-        return messages.stream()
-                .map(it -> source(user, it.address()))
-                .reduce(nameTopic(user, topic), Verdict::and)
-                .and(copies(user, topic, messages, wholeTopicsOnly));
-    }
-
     private Verdict receive(User user, Message message, boolean tapped) {
         String published = Objects.requireNonNullElse(message.origin(), message.address());
         boolean denied =
@@ -126,7 +124,7 @@ final class ReferenceModel {
                                 || denies(user, READ, Kind.TOPIC, Names.topic(published)));
         if (message.address().startsWith("rocketmq.")) {
             // A queue cannot find the origin of these copies, so it treats them as MQTT does.
-            return copies(user, message.topic(), List.of(message), false);
+            return copies(user, message.topic(), List.of(message));
         }
         return Verdict.of(!denied).and(tapped ? tap(user, message) : Verdict.ALLOW);
     }
@@ -156,7 +154,7 @@ final class ReferenceModel {
 
     private Verdict tapByTopic(User user, String name) {
         return Verdict.of(allows(user, READ, Kind.TOPIC, name))
-                .and(copies(user, Names.topic(name), List.of(), false));
+                .and(copies(user, Names.topic(name), List.of()));
     }
 
     /** Applies the denials of the queue or exchange whose messages an internal address stores. */
@@ -208,40 +206,27 @@ final class ReferenceModel {
 
     /**
      * Applies the denials of other topics to messages of an internal topic, which can be copies.
-     *
-     * @param wholeTopicsOnly whether the reader ignores the denial of a part of a topic
      */
-    private Verdict copies(
-            User user, String topic, List<Message> messages, boolean wholeTopicsOnly) {
+    private Verdict copies(User user, String topic, List<Message> messages) {
         if (!Names.isInternal(topic) || isOpenedByName(user, topic)) {
             return Verdict.ALLOW;
         }
         List<Rule> denials =
                 topicDenials(user, READ)
                         .filter(it -> !it.namesInternalTopics() || topic.startsWith("rocketmq."))
-                        .filter(it -> !wholeTopicsOnly || mayDenyWholeTopic(it))
                         .toList();
         if (denials.isEmpty()) {
             return Verdict.ALLOW;
         }
         for (Message message : messages) {
             String origin = message.origin();
-            if (origin != null
-                    && denies(
-                            user,
-                            READ,
-                            Kind.TOPIC,
-                            wholeTopicsOnly ? Names.topic(origin) : origin)) {
+            if (origin != null && denies(user, READ, Kind.TOPIC, origin)) {
                 return Verdict.DENY;
             }
         }
         return topology.mayHoldCopies(topic)
                 ? Verdict.EITHER
                 : Verdict.allowBy(Clause.TOPIC_WITHOUT_COPIES_STAYS_OPEN);
-    }
-
-    private static boolean mayDenyWholeTopic(Rule rule) {
-        return rule.type() == PatternType.REGEX || rule.pattern().matches("[^/]*(/#)?");
     }
 
     private boolean deniesPartOf(User user, String operation, String topic) {

@@ -94,10 +94,20 @@ final class RocketMqPath implements AccessPath {
                             topic,
                             topic,
                             stage.model().write(user, topic),
-                            it ->
-                                    call(RequestCode.SEND_MESSAGE_V2, fields, it).getCode()
-                                            == ResponseCode.SUCCESS);
+                            it -> send(fields, it));
         }
+        for (String address : stage.sample(stage.topology().keyedTargets())) {
+            Verdict verdict = stage.model().writeRecord(user, address);
+            String fields =
+                    "a=producers e=0 i=KEYS\u0001%s b=%s"
+                            .formatted(
+                                    Names.key(address), Names.rocketMqTopic(Names.topic(address)));
+            stage.probes().write(PATH, user, address, address, verdict, it -> send(fields, it));
+        }
+    }
+
+    private boolean send(String fields, String text) throws Exception {
+        return call(RequestCode.SEND_MESSAGE_V2, fields, text).getCode() == ResponseCode.SUCCESS;
     }
 
     private RemotingCommand call(int code, String fields, String body) throws Exception {

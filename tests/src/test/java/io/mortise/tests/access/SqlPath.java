@@ -87,7 +87,7 @@ final class SqlPath implements AccessPath {
 
     private Verdict verdict(String input, String output) {
         return stage.model()
-                .readWithConnector(user, input)
+                .readTopic(user, input)
                 .and(stage.model().writeWithConnector(user, output));
     }
 

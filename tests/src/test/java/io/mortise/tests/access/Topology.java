@@ -266,4 +266,11 @@ final class Topology {
     private List<Message> select(Predicate<Message> wanted) {
         return messages.stream().filter(wanted).toList();
     }
+
+    /** Returns the addresses that a record's key can name in a writable topic. */
+    List<String> keyedTargets() {
+        return targets().stream()
+                .filter(it -> it.contains("/") && WRITABLE_TOPICS.contains(Names.topic(it)))
+                .toList();
+    }
 }

@@ -84,7 +84,13 @@ final class DefinitionsFileTest {
     @Test
     void deletingAUserWarnsThatTheFileMayBringItBack() throws Exception {
         try (AmqpBroker broker = start(DEFINITIONS)) {
-            var request = new Request("DELETE", "/api/v1/users/ann", Map.of(), null, new byte[0]);
+            var request =
+                    new Request(
+                            "DELETE",
+                            "/api/v1/users/ann",
+                            Map.of("keepRules", "true"),
+                            null,
+                            new byte[0]);
             var response =
                     broker.broker().administration().handle(request).toCompletableFuture().join();
             assertThat(response.body()).asString().contains("warning", "definitionsFile");

@@ -68,6 +68,7 @@ final class TenantStateTest {
                     "belongs to the broker or the cluster",
                     Set.of(
                             "BrokerLeases",
+                            "SuppliedAccess",
                             "ClusterDefinitions",
                             "GlobalParameters",
                             "Installer",

@@ -16,6 +16,7 @@ import com.rabbitmq.client.Channel;
 
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -373,6 +374,8 @@ final class ConsoleTest {
                 IntStream.range(0, 55).mapToObj("page-%02d"::formatted).toArray(String[]::new));
         browser.step("pagedTopics");
 
+        new AdminClient(broker)
+                .call("POST", "/topics?tenant=acme", Map.of("name", "first-of-acme"));
         browser.step("anotherTenant");
         browser.step("tenants");
         browser.step("belowAPath", newToken());
@@ -458,13 +461,6 @@ final class ConsoleTest {
         browser.step("createUsers");
         producer.send(new ProducerRecord<>("greetings", "still without a password")).get();
         browser.step("rules");
-        Files.writeString(
-                directory.resolve("conf/users.yaml"),
-"""
-users: [{name: frida, password: of the file}]
-rules: [{principal: 'User:frida', pattern: filed, operation: write}]
-""");
-        browser.step("theUsersFileUndoesADeletion", "frida");
         browser.step("hostileUser", NAME.replace(" ", "/")); // names of users have no blanks
     }
 

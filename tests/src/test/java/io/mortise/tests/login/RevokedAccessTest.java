@@ -181,34 +181,80 @@ final class RevokedAccessTest {
     }
 
     @Test
-    void commandsWarnOfWhatTheFileWillBringBack() throws Exception {
+    void editsOfTheFileApplyAtTheNextStart() throws Exception {
         restart("", USERS);
-
-        assertThat(command("user role bob none")).contains("the next start adds them again");
-        assertThat(command("user delete bob")).contains("warning: users.yaml has the user 'bob'");
-        assertThat(command("acl delete " + idOfRule("hr"))).contains("users.yaml has this rule");
-        assertThat(command("user put eve --generate")).doesNotContain("warning");
-        assertThat(command("user delete eve")).doesNotContain("warning");
-
-        Files.writeString(folder.resolve("users.yaml"), "");
-        assertThat(command("user delete ann")).doesNotContain("warning");
-    }
-
-    @Test
-    void theStartLogsHowTheStoreDiffersFromTheFile() throws Exception {
-        restart("", USERS);
-        command("user delete ann");
-        restart("", USERS);
-        log.await("Added user 'bob'");
-        log.await("Added user 'ann'");
+        command("user put root --generate --role administrator");
+        command("acl add --user bob payroll");
 
         environment.put("ANN_PASSWORD", "new");
         restart("", FEWER_USERS);
 
+        assertThat(publish("ann:old", "factory/a")).isEqualTo("login refused");
+        assertThat(publish("ann:new", "factory/a")).isEqualTo("published");
+        assertThat(publish("ann:new", "hr/a")).isEqualTo("publish refused");
+        assertThat(command("user list")).contains("root").doesNotContain("bob");
+        assertThat(command("acl list")).doesNotContain("User:bob");
+    }
+
+    @Test
+    void aLaterCommandStandsUntilTheFileChangesTheSameThing() throws Exception {
+        restart("", USERS);
+        String password = command("user put ann --generate").split("secret: ")[1].split(" ")[0];
+        assertThat(command("user delete bob")).doesNotContain("warning");
+        command("acl delete " + idOfRule("hr"));
+
+        String edited = USERS + "  - {principal: 'User:ann', pattern: news}\n";
+        for (String users : List.of(USERS, "", edited)) {
+            restart("", users);
+            assertThat(publish("ann:" + password, "hr/a")).isEqualTo("publish refused");
+            assertThat(command("user list")).doesNotContain("bob");
+        }
+        assertThat(publish("ann:" + password, "news/a")).isEqualTo("published");
+
+        environment.put("ANN_PASSWORD", "new");
+        restart("", edited);
+        assertThat(publish("ann:" + password, "news/a")).isEqualTo("login refused");
+        assertThat(publish("ann:new", "news/a")).isEqualTo("published");
+    }
+
+    @Test
+    void theFileRemovesItsLastAdministratorOnlyOnceThereIsAnother() throws Exception {
+        restart("", USERS);
+
+        restart("", FEWER_USERS);
+        log.await("removes the last administrator, 'bob'");
+        assertThat(command("user list")).containsPattern("bob +administrator");
+
+        command("user put root --generate --role administrator");
+        restart("", FEWER_USERS);
+        assertThat(command("user list")).doesNotContain("bob");
+    }
+
+    @Test
+    void withoutARecordOfTheFileTheStartOnlyListsTheDifferences() throws Exception {
+        restart(AUTHORITATIVE, USERS);
+
+        environment.put("ANN_PASSWORD", "new");
+        restart("", FEWER_USERS);
+        log.await("The password or signing secret of user 'ann' differs");
         log.await("Stored, but not in users.yaml: user 'bob'");
         log.await("(allow User:ann all on topic 'hr')");
-        log.await("The password or signing secret of user 'ann' differs");
         assertThat(publish("ann:old", "hr/a")).isEqualTo("published");
+
+        environment.put("ANN_PASSWORD", "newer");
+        restart("", FEWER_USERS);
+        assertThat(publish("ann:newer", "hr/a")).isEqualTo("published");
+    }
+
+    @Test
+    void aVariableThatNothingHasReplacedIsNoSecret() throws Exception {
+        for (String text : List.of("$ADA", "$(ADA)", "${ADA}", "%ADA%", "x${env:ADA}")) {
+            assertThatThrownBy(() -> restart("", "users: [{name: ada, password: '" + text + "'}]"))
+                    .hasMessageContaining("looks like a placeholder");
+        }
+        environment.put("ANN_PASSWORD", "$real");
+        restart("", USERS);
+        assertThat(publish("ann:$real", "hr/a")).isEqualTo("published");
     }
 
     @Test

@@ -83,8 +83,7 @@ class UserGroupsTest {
             assertThat(ann.mayWrite("desk/bob/lamp")).isFalse();
             assertThat(ann.mayWrite("gate")).isFalse();
 
-            assertThat(broker.command("user", "groups", "ann", "night shift"))
-                    .contains("users.yaml gives 'ann' further groups");
+            broker.command("user", "groups", "ann", "night shift");
 
             assertThat(ann.mayWrite("desk/ann/lamp")).isFalse();
             assertThat(ann.mayWrite("gate")).isTrue();

@@ -124,6 +124,7 @@ class OlderDataTest {
             assertThat(notes)
                     .contains(
                             "CHANGELOG.md",
+                            "User:* of tenant 'default' is denied 'factory/secret'",
                             "upgrading.md#all-brokers-in-090",
                             "#sql-in-090",
                             "#rocketmq-in-090",

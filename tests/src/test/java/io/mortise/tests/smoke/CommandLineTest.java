@@ -244,6 +244,8 @@ class CommandLineTest {
         assertThat(mortise("acl", "list")).isZero();
         assertThat(out.toString())
                 .containsPattern(id + " +ALLOW +User:ann +\\* +READ +TOPIC +factory +LITERAL");
+        assertThat(mortise("acl", "delete", id)).as("the last rule").isEqualTo(1);
+        assertThat(mortise("acl", "add", "--user", "*", "--resource", "all", "*")).isZero();
         assertThat(mortise("acl", "delete", id)).isZero();
         assertThat(mortise("user", "delete", "nobody")).isEqualTo(1);
         assertThat(mortise("user", "list")).isZero();

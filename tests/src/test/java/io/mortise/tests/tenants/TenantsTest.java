@@ -161,6 +161,7 @@ class TenantsTest extends TenantFixture {
         tenant("dock");
         Account app = new Account("app", "default").create(broker, "none");
         command(0, "acl add --user app --resource all *");
+        command(0, "acl add --user app --resource cluster management");
         String rights = "'configure': '.*', 'write': '.*', 'read': '.*', 'exchange': 'amq.topic'";
         String queue = "{'queues': [{'vhost': 'dock', 'name': 'q', 'durable': true}]}";
         String before = call(app, 200, "GET", "/api/definitions", "");

@@ -212,6 +212,7 @@ class WithdrawnRightsTest extends TenantFixture {
     void isolatingATenantAppliesToOpenAmqpConnections() throws Exception {
         Account guest = new Account("lodger", "default").create(broker, "none");
         command(0, "acl add --user lodger --resource all *");
+        command(0, "acl add --user lodger --resource cluster management");
         call(guest, 201, "PUT", "/api/vhosts/inn", "");
         try (Connection connection = guest.amqp(broker, "inn")) {
             Channel channel = connection.createChannel();

@@ -135,6 +135,21 @@ public final class CallerRights {
         }
     }
 
+    /** Refuses the request if a rule denies writing to the address of a record's key. */
+    public void requireKeyNotDenied(TenantId tenant, String topic, byte[] key) {
+        Principal principal = in(tenant);
+        Predicate<byte[]> denied =
+                principal == null
+                        ? _ -> true
+                        : security.deniedKeys(principal, caller.host(), Operation.WRITE, topic);
+        if (denied != null && denied.test(key)) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "a rule denies user '%s' to write this key to topic '%s' (mortise acl list)"
+                            .formatted(caller.principal().name(), topic));
+        }
+    }
+
     /** Returns true if the caller must not read the copies that a topic has or could receive. */
     public boolean isDeniedCopiesIn(TenantId tenant, String topic) {
         Principal principal = in(tenant);

@@ -148,6 +148,8 @@ public final class SecurityRoutes {
         StoredUser user = users.find(call.tenant(), name);
         boolean known = user != null;
         call.require(known ? Operation.ALTER : Operation.CREATE, ResourceType.USER, name);
+        var delegation = new Delegation(call, security);
+        delegation.checkUser(call.tenant(), name);
         if (!known) {
             checkNewName(call, name);
         }
@@ -156,8 +158,11 @@ public final class SecurityRoutes {
         }
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("name", name);
-        Role role = role(call, body, name);
+        Role role = role(call, body, name, delegation);
         Set<String> groups = groups(call, body, name);
+        if (groups != null) {
+            delegation.checkGroups(call.tenant(), name, groups);
+        }
         boolean open = security.isOpen();
         boolean signing = body.mentions(SIGNING_SECRET) || body.flag(GENERATE_SIGNING_SECRET);
         boolean password =
@@ -186,13 +191,16 @@ public final class SecurityRoutes {
         if (groups != null) {
             change.groups(groups);
         }
-        change.commit().toCompletableFuture().join();
+        Role inherited = known || body.mentions("role") ? null : roles.of(call.tenant(), name);
+        change.commit(delegation.administered()).toCompletableFuture().join();
         answer.put("first", open);
-        if (groups != null) {
-            withWarning(answer, warnings.groupsChanged(call.tenant(), name, groups));
+        if (inherited != null) {
+            answer.put(
+                    "warning",
+                    "'%s' has the role %s by rules that existed before the user"
+                            .formatted(name, inherited.text()));
         }
-        return withWarning(
-                answer, warnings.userChanged(call.tenant(), name, body.mentions("role")));
+        return withWarning(answer, warnings.userChanged());
     }
 
     /** A credential sets the cost of its own check, and all tenants' logins share one queue. */
@@ -241,7 +249,8 @@ public final class SecurityRoutes {
      * Returns the requested role or null. Refuses if the caller may not assign it, or the user
      * cannot have it.
      */
-    static @Nullable Role role(AdminCall call, AdminCall.Body body, String name) {
+    static @Nullable Role role(
+            AdminCall call, AdminCall.Body body, String name, Delegation delegation) {
         if (body.mentions("role")) {
             call.require(
                     Operation.ALTER, ResourceType.USER, name); // The same right as for any rule.
@@ -255,6 +264,7 @@ public final class SecurityRoutes {
         } catch (IllegalArgumentException e) {
             throw AdminCall.invalid(String.valueOf(e.getMessage()));
         }
+        delegation.checkRole(call.tenant(), name, role);
         return role;
     }
 
@@ -322,7 +332,11 @@ public final class SecurityRoutes {
 
     private Object removeUser(AdminCall call) {
         String name = call.variable("name");
-        users.remove(call.tenant(), name).toCompletableFuture().join();
+        var delegation = new Delegation(call, security);
+        delegation.checkUser(call.tenant(), name);
+        UserChange change = security.changeUser(call.tenant(), name);
+        change.remove(call.query("keepRules").flag("keepRules"));
+        change.commit(delegation.administered()).toCompletableFuture().join();
         return withWarning(new LinkedHashMap<>(), warnings.userRemoved(call.tenant(), name));
     }
 
@@ -356,6 +370,7 @@ public final class SecurityRoutes {
     /** Returns the rules for which each item stands. Adding those that are new must be allowed. */
     private Object validateRules(AdminCall call) {
         call.tenant(); // An invalid tenant is an error of the request, and not of each rule.
+        var delegation = new Delegation(call, security);
         return Validation.ofEach(
                 ruleBodies(call),
                 MAX_VALIDATED_RULES,
@@ -365,6 +380,7 @@ public final class SecurityRoutes {
                         call.require(Operation.DESCRIBE, ResourceType.USER, user(rule));
                         if (rules.find(rule.id()) == null) {
                             call.require(Operation.ALTER, ResourceType.USER, user(rule));
+                            delegation.checkRule(rule, true, rules);
                             rules.checkSupported(rule);
                         }
                     }
@@ -386,8 +402,10 @@ public final class SecurityRoutes {
      */
     private Object addRule(AdminCall call) {
         List<AccessRule> added = rules(call);
+        var delegation = new Delegation(call, security);
         for (AccessRule rule : added) {
             call.require(Operation.ALTER, ResourceType.USER, user(rule));
+            delegation.checkRule(rule, true, rules);
         }
         boolean open = security.isOpen();
         rules.change(List.of(), added).toCompletableFuture().join();
@@ -417,10 +435,16 @@ public final class SecurityRoutes {
     /** Returns one rule, or for the resource {@code all} one for each type that clients use. */
     private static List<AccessRule> rules(AdminCall call, AdminCall.Body body) {
         if (ClientResources.isAll(body.optional("resource"))) {
-            return ClientResources.TYPES.stream().map(type -> rule(call, body, type)).toList();
+            return ClientResources.typesFor(effect(body), body.text("pattern")).stream()
+                    .map(type -> rule(call, body, type))
+                    .toList();
         }
         return List.of(
                 rule(call, body, body.choice("resource", ResourceType.class, ResourceType.TOPIC)));
+    }
+
+    private static AccessRule.Effect effect(AdminCall.Body body) {
+        return body.choice("effect", AccessRule.Effect.class, AccessRule.Effect.ALLOW);
     }
 
     private static AccessRule rule(AdminCall call, AdminCall.Body body, ResourceType resource) {
@@ -431,7 +455,7 @@ public final class SecurityRoutes {
             rule =
                     AccessRule.of(
                             call.tenant(),
-                            body.choice("effect", AccessRule.Effect.class, AccessRule.Effect.ALLOW),
+                            effect(body),
                             body.text("principal"),
                             host == null ? "*" : host,
                             resource,
@@ -460,7 +484,9 @@ public final class SecurityRoutes {
         }
         call.rights().require(rule.tenant(), Operation.ALTER, ResourceType.USER, user(rule));
         call.refuseOtherTenant(rule.tenant(), "rule '" + id + "'");
-        rules.remove(id).toCompletableFuture().join();
+        var delegation = new Delegation(call, security);
+        delegation.checkRule(rule, false, rules);
+        rules.remove(id, delegation.administered()).toCompletableFuture().join();
         return withWarning(new LinkedHashMap<>(), warnings.ruleRemoved(id));
     }
 

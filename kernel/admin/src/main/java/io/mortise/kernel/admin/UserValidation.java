@@ -49,6 +49,8 @@ final class UserValidation implements AdminHandler {
         String name = body.text("name");
         StoredUser user = users.find(call.tenant(), name);
         call.require(user == null ? Operation.CREATE : Operation.ALTER, ResourceType.USER, name);
+        var delegation = new Delegation(call, security);
+        delegation.checkUser(call.tenant(), name);
         if (user == null) {
             result.check("name", () -> checkNew(call, name, body));
         }
@@ -61,13 +63,16 @@ final class UserValidation implements AdminHandler {
                     "groups",
                     () -> {
                         call.require(Operation.ALTER, ResourceType.USER, name);
-                        security.memberships().check(body.texts("groups"));
+                        delegation.checkGroups(
+                                call.tenant(),
+                                name,
+                                security.memberships().check(body.texts("groups")));
                     });
         }
         result.check(
                 "role",
                 () -> {
-                    Role role = SecurityRoutes.role(call, body, name);
+                    Role role = SecurityRoutes.role(call, body, name, delegation);
                     result.put(
                             "roleRules",
                             role == null

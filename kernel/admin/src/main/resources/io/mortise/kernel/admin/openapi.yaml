@@ -679,9 +679,11 @@ paths:
     delete:
       operationId: deleteUser
       tags: [access]
-      summary: Remove a user
+      summary: Remove a user with its role and the rules that allow it something
       description: Needs `delete` on the user.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: keepRules, in: query, schema: {type: boolean}, description: Keeps the role and the rules for the next user of this name}
       responses:
         '200': {$ref: '#/components/responses/AccessRemoved'}
         default: {$ref: '#/components/responses/Refused'}
@@ -1316,7 +1318,7 @@ components:
           items:
             type: object
             properties: {id: {type: integer}, address: {type: string}, inSync: {type: [boolean, 'null']}}
-    UsersFileWarning: {type: string, description: Present if users.yaml will undo the change at the next start}
+    UsersFileWarning: {type: string, description: 'Present if the next start will undo the change, or if a new user has a role by earlier rules'}
     Refusal:
       type: object
       required: [reason, message]

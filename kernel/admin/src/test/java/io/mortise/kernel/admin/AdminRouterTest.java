@@ -105,7 +105,7 @@ final class AdminRouterTest {
                 new TopicDependents(List.of(), scheduler, () -> true),
                 null);
         var rules = new AccessRules(metadata);
-        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules, false);
+        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, false);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
     }
 

@@ -443,7 +443,6 @@ final class ActiveServices {
                 new UsersFileWarnings(
                         config::users,
                         options.config().usersFileMode(),
-                        rules,
                         options.importsDefinitions());
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
 

@@ -8,6 +8,7 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.config.UsersFileMode;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.security.AdministratorImport;
 import io.mortise.kernel.security.BrokerSecurity;
@@ -40,6 +41,9 @@ final class UsersFileActivation {
     private final Scheduler scheduler;
     private volatile boolean done;
 
+    /** True if the file's additions are applied, but the cluster cannot record the file yet. */
+    private volatile boolean awaitsLevel;
+
     UsersFileActivation(
             NodeComponents node, BrokerSecurity security, @Nullable ClusterNode cluster) {
         this.cluster = cluster;
@@ -59,8 +63,8 @@ final class UsersFileActivation {
             return () -> {};
         }
         LOG.warn(
-                "users.yaml is not applied until the other nodes have the same file, and a release"
-                        + " that supports it");
+                "users.yaml is not fully applied until the other nodes have the same file, and a"
+                        + " release that supports it");
         return scheduler.repeat(this::retry, RETRY_NANOS);
     }
 
@@ -75,26 +79,34 @@ final class UsersFileActivation {
     }
 
     private void tryImport() {
+        FeatureLevel level = node.core().environment().metadata().featureLevel();
+        if (awaitsLevel && !level.includes(FeatureLevel.SAFE_DEFAULTS)) {
+            return;
+        }
         UsersFile file = currentFile();
-
         if (file != null && cluster != null && security.hasUsers() && !isAgreed(file, cluster)) {
             return;
         }
-        FeatureLevel level = node.core().environment().metadata().featureLevel();
         if (file != null
                 && !level.includes(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS)
                 && file.hasGroupsOrUserNames()) {
             return;
         }
-        done = true;
         if (file == null) {
+            done = true;
             return;
         }
         var usersImport = new UsersImport(node.core().environment().metadata(), security);
         String administrator = AdministratorImport.name(options.conf());
-        switch (options.config().usersFileMode()) {
-            case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
-            case AUTHORITATIVE -> usersImport.replaceAll(file, administrator);
+        if (options.config().usersFileMode() == UsersFileMode.AUTHORITATIVE) {
+            done = true;
+            usersImport.replaceAll(file, administrator);
+        } else if (level.includes(FeatureLevel.SAFE_DEFAULTS)) {
+            done = true;
+            usersImport.applyEdits(file, administrator);
+        } else {
+            awaitsLevel = true;
+            usersImport.add(file);
         }
     }
 

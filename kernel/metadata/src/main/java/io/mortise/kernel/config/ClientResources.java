@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,9 @@ import java.util.List;
 /** The shorthand resource {@code all} in a rule, which expands to one rule per resource type. */
 public final class ClientResources {
     private static final String ALL = "all";
+
+    /** The prefix of the cluster resources for those of RabbitMQ's tags that open no API. */
+    public static final String OTHER_TAGS = "management.tag.";
 
     /** The resource types that clients use, and to which {@code all} expands. */
     public static final List<ResourceType> TYPES =
@@ -23,6 +28,28 @@ public final class ClientResources {
                     ResourceType.CLUSTER);
 
     private ClientResources() {}
+
+    /**
+     * Returns the types for which {@code all} stands in a rule. A topic or a queue can have the
+     * name of an administrative resource, so an allowing rule with that name omits the cluster.
+     */
+    public static List<ResourceType> typesFor(Effect effect, String pattern) {
+        return effect == Effect.ALLOW && isAdministrative(Operation.ALL, pattern)
+                ? TYPES.stream().filter(it -> it != ResourceType.CLUSTER).toList()
+                : TYPES;
+    }
+
+    /**
+     * Returns true if an operation on a cluster resource administers the broker, so that {@code
+     * all} does not allow it. That is any use of RabbitMQ's tags, and any change of the broker or
+     * its clients through the HTTP API.
+     */
+    public static boolean isAdministrative(Operation operation, String name) {
+        return name.equals("management")
+                || name.startsWith(OTHER_TAGS)
+                || (operation != Operation.DESCRIBE
+                        && (name.equals("broker") || name.equals("clients")));
+    }
 
     /** Returns true if the resource is {@code all}, ignoring case. */
     public static boolean isAll(@Nullable String resource) {

@@ -200,7 +200,9 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
                             section.choice("resource", ResourceType.class, ResourceType.TOPIC)));
         }
         List<AccessRule> rules = new ArrayList<>();
-        for (ResourceType type : ClientResources.TYPES) {
+        AccessRule.Effect effect =
+                section.choice("effect", AccessRule.Effect.class, AccessRule.Effect.ALLOW);
+        for (ResourceType type : ClientResources.typesFor(effect, section.required("pattern"))) {
             rules.add(rule(section, type));
         }
         return rules;

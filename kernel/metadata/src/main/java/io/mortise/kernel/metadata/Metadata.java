@@ -115,6 +115,11 @@ public final class Metadata implements AutoCloseable {
         return RecordCodec.read(entry).base();
     }
 
+    /** Returns the image that would result from a change. */
+    public static MetadataImage after(MetadataImage image, Change<?> change) {
+        return Replay.apply(image, change.records());
+    }
+
     /** Returns the records of an entry. */
     public static List<MetadataRecord> records(byte[] entry) throws MetadataFormatException {
         return RecordCodec.read(entry).records();
@@ -160,14 +165,18 @@ public final class Metadata implements AutoCloseable {
      * before it, and a refusal by one of them changes nothing.
      */
     public CompletionStage<Void> changeAll(List<Decision<Void>> decisions) {
-        return change(
-                now -> {
-                    List<MetadataRecord> records = new ArrayList<>();
-                    for (Decision<Void> decision : decisions) {
-                        records.addAll(decision.decide(Replay.apply(now, records)).records());
-                    }
-                    return Change.of(records);
-                });
+        return change(combined(decisions));
+    }
+
+    /** Returns the decision of {@link #changeAll}. */
+    public static Decision<Void> combined(List<Decision<Void>> decisions) {
+        return now -> {
+            List<MetadataRecord> records = new ArrayList<>();
+            for (Decision<Void> decision : decisions) {
+                records.addAll(decision.decide(Replay.apply(now, records)).records());
+            }
+            return Change.of(records);
+        };
     }
 
     /** Completes with a turn in which no other command changes the image. */

@@ -86,7 +86,8 @@ public final class AccessRules {
     /** Removes and adds rules atomically. Skips rules that are already absent or present. */
     public CompletionStage<Void> change(
             Collection<AccessRule> removed, Collection<AccessRule> added) {
-        return metadata.change(image -> change(image, removed, added));
+        return metadata.change(
+                AccessInvariants.keepingClosed(image -> change(image, removed, added)));
     }
 
     Change<Void> change(
@@ -118,16 +119,47 @@ public final class AccessRules {
                 "cannot add the rule: the maximum is " + MAX_RULES + " rules");
     }
 
-    /** Removes a rule; fails with UNKNOWN_RESOURCE if there is none of that id. */
-    public CompletionStage<Void> remove(String id) {
-        return metadata.change(
+    /**
+     * Removes a rule; fails with UNKNOWN_RESOURCE if there is none of that id.
+     *
+     * @param administered the tenant that must keep an administrator, or null
+     */
+    public CompletionStage<Void> remove(String id, @Nullable TenantId administered) {
+        Metadata.Decision<Void> removal =
                 image -> {
                     if (image.rules().find(id) == null) {
                         throw new RefusedException(
                                 Reason.UNKNOWN_RESOURCE, "there is no rule '" + id + "'");
                     }
                     return Change.of(List.of(new RuleRemoved(id)));
-                });
+                };
+        return metadata.change(
+                AccessInvariants.keepingAdministrator(
+                        administered, AccessInvariants.keepingClosed(removal)));
+    }
+
+    /**
+     * Returns the rules that allow something to a user by name. A user of the default tenant takes
+     * its name into other tenants, so their rules count unless they have a user of that name.
+     */
+    static List<AccessRule> grantsTo(MetadataImage image, TenantId tenant, String name) {
+        String principal = AccessRule.USER + name;
+        return image.rules().values().stream()
+                .filter(
+                        it ->
+                                it.effect() == AccessRule.Effect.ALLOW
+                                        && it.principal().equals(principal))
+                .filter(
+                        it ->
+                                it.tenant().equals(tenant)
+                                        || (tenant.equals(TenantId.DEFAULT)
+                                                && !isKnown(image, it.tenant(), name)))
+                .toList();
+    }
+
+    private static boolean isKnown(MetadataImage image, TenantId tenant, String name) {
+        return image.users().find(new MetadataImage.UserKey(tenant, name)) != null
+                || Membership.find(image, new Principal(tenant, name, false)) != null;
     }
 
     /** Throws a {@link RefusedException} if some node of the cluster could not read the rule. */

@@ -72,6 +72,11 @@ public record BrokerAccessControl(UserStore users, AccessRules stored, BrokerSec
     }
 
     @Override
+    public boolean isOutrankedBy(Principal client, String host, String user) {
+        return security.authority(client, host).findHigherRight(client.tenant(), user) != null;
+    }
+
+    @Override
     public CompletionStage<Void> change(
             Collection<AccessRule> removed, Collection<AccessRule> added) {
         return stored.change(removed, added);

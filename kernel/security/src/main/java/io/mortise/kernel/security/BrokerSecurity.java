@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -309,7 +311,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private record Grants(RuleBook rules, List<String> groups) {}
 
     private Grants grants(Principal user) {
-        long stamp = changing.readLock();
+        long stamp = changing.tryOptimisticRead();
+        var grants = new Grants(rules, memberships.groups(user));
+        if (changing.validate(stamp)) {
+            return grants;
+        }
+        stamp = changing.readLock();
         try {
             return new Grants(rules, memberships.groups(user));
         } finally {
@@ -355,19 +362,32 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     /**
      * Returns true if a user who may read or write a topic as a whole is denied some of its
-     * addresses, or reading the copies in it. Scans all rules.
+     * addresses.
      */
     public boolean deniesPartOf(Principal user, String host, Operation operation, String topic) {
-        MetadataImage image = metadata.image();
-        return !user.isBroker()
-                && ((operation == Operation.READ && withholdsCopies(user, host, topic))
-                        || TopicPrefixRules.denyPartOf(
-                                image.rules().values(),
-                                user,
-                                Membership.groups(image, user),
-                                host,
-                                operation,
-                                topic));
+        return deniedKeys(user, host, operation, topic) != null;
+    }
+
+    @Override
+    public @Nullable Predicate<byte[]> deniedKeys(
+            Principal user, String host, Operation operation, String topic) {
+        if (user.isBroker()) {
+            return null;
+        }
+        Grants grants = grants(user);
+        if (!grants.rules.deniesPartOf(user, grants.groups, host, operation, topic)) {
+            return null;
+        }
+        String prefix = topic.equals(CatchAllTopic.NAME) ? "" : topic + "/";
+        return key -> {
+            String address = prefix + new String(key, UTF_8);
+            return grants.rules.denies(user, grants.groups, host, operation, address);
+        };
+    }
+
+    /** Returns what a caller may change in the rights of others, under the present rules. */
+    public Authority authority(Principal caller, String host) {
+        return new Authority(caller, host, rules, memberships);
     }
 
     @Override
@@ -403,7 +423,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             return false;
         }
         Grants grants = grants(user);
-        return grants.rules.withholdsCopies(user, grants.groups, host, null, address, false);
+        return grants.rules.withholdsCopies(user, grants.groups, host, null, address);
     }
 
     /** Returns true if a write to a topic or an address can reach a denied queue or exchange. */
@@ -433,9 +453,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             Principal principal, String host, Operation operation, ResourceType type, String name) {
         refusals.warn(
                 "use " + principal.name() + " " + host,
-                "User '{}' at {} is refused {} on {} '{}': no rule allows it, or one denies it"
-                        + " (mortise acl list). Further refusals of this client are not logged for"
-                        + " a minute.",
+                "User '{}' at {} is refused {} on {} '{}': no rule allows it, or one denies it or a"
+                        + " part of it (mortise acl list). Further refusals of this client are not"
+                        + " logged for a minute.",
                 principal.name(),
                 host,
                 operation.name().toLowerCase(Locale.ROOT),
@@ -611,7 +631,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 default -> {} // unrelated to security
             }
         }
-        if (isOpen(before) && !isOpen(after)) {
+        if (AccessInvariants.isOpen(before) && !AccessInvariants.isOpen(after)) {
             LOG.info(
                     "Access control is active because users or rules exist: clients may do only"
                             + " what a rule allows. Clients without credentials {}.",
@@ -740,10 +760,6 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     /** Returns true if there is neither a user nor a rule, so that clients may do everything. */
     public boolean isOpen() {
         return rules.isOpen();
-    }
-
-    private static boolean isOpen(MetadataImage image) {
-        return image.users().isEmpty() && image.rules().isEmpty();
     }
 
     @Override

@@ -17,12 +17,10 @@ import java.util.stream.Stream;
  * read another topic reads them only by a rule that names them, unless they are {@link
  * CopyFreeTopics}. So does a user who is denied to read their {@link TopicOwner}.
  *
- * @param ofAddresses the denials that follow for readers of single messages
- * @param ofTopics the denials that follow for readers of whole topics. These readers ignore a
- *     denial of a part of a topic, so nothing follows from it
+ * @param denied the denials that follow for such topics
  * @param exceptions the allowing rules that name such topics
  */
-record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exceptions) {
+record CopyRules(RuleMatcher denied, RuleMatcher exceptions) {
     /** The prefix of AMQP's own topics. */
     static final String AMQP = "amq.";
 
@@ -39,8 +37,7 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
     /** Begins an expression that leaves AMQP's topics out, as RabbitMQ's permissions do. */
     private static final String EXCLUSION = "^(?!amq\\.)";
 
-    private static final CopyRules NONE =
-            new CopyRules(RuleMatcher.NONE, RuleMatcher.NONE, RuleMatcher.NONE);
+    private static final CopyRules NONE = new CopyRules(RuleMatcher.NONE, RuleMatcher.NONE);
 
     /** Compiles rules that allow or deny reading. */
     static CopyRules of(List<AccessRule> rules) {
@@ -49,7 +46,6 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
         var compiled =
                 new CopyRules(
                         matcher(denials(readRules.stream())),
-                        matcher(denials(readRules.stream().filter(CopyRules::mayCoverWholeTopic))),
                         matcher(readRules.stream().filter(CopyRules::isException)));
         return compiled.equals(NONE) ? NONE : compiled;
     }
@@ -111,15 +107,6 @@ record CopyRules(RuleMatcher ofAddresses, RuleMatcher ofTopics, RuleMatcher exce
                 !pattern.contains("|")
                         && (pattern.startsWith("^amq\\.") || pattern.startsWith("^\\$"));
         return !unshared && !pattern.isEmpty() && !pattern.startsWith(EXCLUSION);
-    }
-
-    private static boolean mayCoverWholeTopic(AccessRule rule) {
-        int slash = rule.pattern().indexOf('/');
-        return switch (rule.patternType()) {
-            case LITERAL, PREFIX -> slash < 0;
-            case FILTER -> slash < 0 || rule.pattern().startsWith("/#", slash);
-            case REGEX -> true;
-        };
     }
 
     private static boolean isException(AccessRule rule) {

@@ -95,7 +95,7 @@ record Membership(List<String> groups, String source, boolean revoked) {
         return records;
     }
 
-    private static String name(Principal user) {
+    static String name(Principal user) {
         return user.tenant().name() + "/" + user.name();
     }
 

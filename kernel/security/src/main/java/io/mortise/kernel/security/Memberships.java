@@ -80,7 +80,7 @@ public final class Memberships {
     }
 
     @Nullable Membership find(Principal user) {
-        Entry entry = index.get(user);
+        Entry entry = index.isEmpty() ? null : index.get(user);
         return entry == null ? null : entry.membership;
     }
 

@@ -110,7 +110,7 @@ public final class MetadataUsers implements UserStore {
     @Override
     public CompletionStage<Void> update(
             TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
-        return metadata.change(updating(tenant, name, change));
+        return metadata.change(AccessInvariants.keepingClosed(updating(tenant, name, change)));
     }
 
     /** Returns the decision of {@link #update}. */
@@ -192,14 +192,24 @@ public final class MetadataUsers implements UserStore {
 
     @Override
     public CompletionStage<Void> remove(TenantId tenant, String name) {
-        return metadata.change(
-                image -> {
-                    if (image.users().find(new UserKey(tenant, name)) == null) {
-                        throw new RefusedException(
-                                Reason.UNKNOWN_RESOURCE, "there is no user '" + name + "'");
-                    }
-                    return change(image, tenant, name, new UserRemoved(tenant.name(), name));
-                });
+        return metadata.change(AccessInvariants.keepingClosed(removing(tenant, name, false)));
+    }
+
+    /** Returns the decision of {@link #remove}. The user's denials always stay. */
+    static Metadata.Decision<Void> removing(TenantId tenant, String name, boolean keepRules) {
+        return image -> {
+            if (image.users().find(new UserKey(tenant, name)) == null) {
+                throw new RefusedException(
+                        Reason.UNKNOWN_RESOURCE, "there is no user '" + name + "'");
+            }
+            var removal = new UserRemoved(tenant.name(), name);
+            var records = new ArrayList<>(change(image, tenant, name, removal).records());
+            if (!keepRules) {
+                AccessRules.grantsTo(image, tenant, name)
+                        .forEach(it -> records.add(new MetadataRecord.RuleRemoved(it.id())));
+            }
+            return Change.of(records);
+        };
     }
 
     @Override

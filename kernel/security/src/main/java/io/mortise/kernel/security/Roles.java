@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 
@@ -37,7 +38,7 @@ public final class Roles {
     Metadata.Decision<Void> giving(TenantId tenant, String user, @Nullable Role role) {
         return image -> {
             List<AccessRule> earlier =
-                    held(tenant, user, id -> image.rules().find(id) != null).stream()
+                    held(image, tenant, user).stream()
                             .flatMap(it -> it.rules(tenant, user).stream())
                             .distinct()
                             .toList();
@@ -59,14 +60,18 @@ public final class Roles {
     }
 
     private List<Role> held(TenantId tenant, String user) {
-        return held(tenant, user, id -> rules.find(id) != null);
+        return held(tenant, user, it -> rules.find(it.id()) != null);
     }
 
-    private static List<Role> held(TenantId tenant, String user, Predicate<String> ruleExists) {
+    static List<Role> held(MetadataImage image, TenantId tenant, String user) {
+        return held(tenant, user, it -> image.rules().find(it.id()) != null);
+    }
+
+    static List<Role> held(TenantId tenant, String user, Predicate<AccessRule> ruleExists) {
         List<Role> held = new ArrayList<>();
         try {
             for (Role role : Role.values()) {
-                if (role.rules(tenant, user).stream().map(AccessRule::id).allMatch(ruleExists)) {
+                if (role.rules(tenant, user).stream().allMatch(ruleExists)) {
                     held.add(role);
                 }
             }

@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,7 +40,11 @@ final class RuleBook {
      * The rules of one user or group. Both arrays are indexed by the ordinal of the resource type.
      */
     private record Page(
-            RuleMatcher[] deny, RuleMatcher[] allow, CopyRules copies, List<AccessRule> rules) {
+            RuleMatcher[] deny,
+            RuleMatcher[] allow,
+            CopyRules copies,
+            DeniedParts parts,
+            List<AccessRule> rules) {
         static final Page EMPTY = of(List.of());
 
         static Page of(List<AccessRule> rules) {
@@ -46,6 +52,7 @@ final class RuleBook {
                     byType(rules, Effect.DENY),
                     byType(rules, Effect.ALLOW),
                     CopyRules.of(rules.stream().filter(RuleBook::isAboutReading).toList()),
+                    DeniedParts.of(rules),
                     rules);
         }
 
@@ -159,6 +166,19 @@ final class RuleBook {
             return found;
         }
 
+        boolean deniesPartOf(
+                Principal user, List<String> memberOf, String host, int operation, String topic) {
+            boolean found =
+                    ofUser(user.name()).parts.reachInto(topic, operation, user, host)
+                            || ofUser(RulePrincipals.EVERYONE)
+                                    .parts
+                                    .reachInto(topic, operation, user, host);
+            for (int i = 0; !found && i < memberOf.size(); i++) {
+                found = ofGroup(memberOf.get(i)).parts.reachInto(topic, operation, user, host);
+            }
+            return found;
+        }
+
         /** Like {@link #matches}, for reading a topic that holds copies. */
         boolean matchesCopies(
                 Function<CopyRules, RuleMatcher> kind,
@@ -188,7 +208,7 @@ final class RuleBook {
 
     RuleBook(MetadataImage image, CopyFreeTopics copyFree) {
         this.copyFree = copyFree;
-        open = image.users().isEmpty() && image.rules().isEmpty();
+        open = AccessInvariants.isOpen(image);
         usesClientIds =
                 image.rules().values().stream()
                         .anyMatch(
@@ -275,7 +295,7 @@ final class RuleBook {
             return name -> matcher.matches(bit, principal, host, null, name);
         }
         // A queue tests the origin of AMQP's copies, but cannot find that of RocketMQ's.
-        RuleMatcher copies = CopyRules.of(denials).ofAddresses();
+        RuleMatcher copies = CopyRules.of(denials).denied();
         boolean deniesCatchAll =
                 new RuleMatcher(denials.stream().filter(CatchAllTopic::isNamedBy).toList())
                         .matches(bit, principal, host, null, CatchAllTopic.NAME);
@@ -284,7 +304,41 @@ final class RuleBook {
                         || (deniesCatchAll && CatchAllTopic.holds(name))
                         || (CopyRules.isOfRocketMq(name)
                                 && copies.matches(bit, principal, host, null, name)
-                                && withholdsCopies(principal, groups, host, null, name, false));
+                                && withholdsCopies(principal, groups, host, null, name));
+    }
+
+    /** Returns true if a rule can deny the operation on an address that a topic can hold. */
+    boolean deniesPartOf(
+            Principal user, List<String> groups, String host, Operation operation, String topic) {
+        Pages tenant = pages.get(user.tenant());
+        return tenant != null
+                && tenant.deniesPartOf(user, groups, host, Operations.bit(operation), topic);
+    }
+
+    /** Returns true if a rule denies the operation on a topic or an address. */
+    boolean denies(
+            Principal user, List<String> groups, String host, Operation operation, String address) {
+        Pages tenant = pages.get(user.tenant());
+        int bit = Operations.bit(operation);
+        return tenant != null
+                && tenant.matches(
+                        Effect.DENY, user, groups, host, null, bit, ResourceType.TOPIC, address);
+    }
+
+    /** Returns the rules that apply to a user. */
+    Stream<AccessRule> rulesOf(Principal user, List<String> groups) {
+        return pagesOf(user, groups).flatMap(page -> page.rules.stream());
+    }
+
+    /** Returns the rules that name a group. */
+    List<AccessRule> rulesOfGroup(TenantId tenant, String group) {
+        Pages found = pages.get(tenant);
+        return found == null ? List.of() : found.ofGroup(group).rules;
+    }
+
+    /** Returns the tenants that have rules. */
+    Set<TenantId> tenants() {
+        return pages.keySet();
     }
 
     /** Implements {@link io.mortise.spi.security.Security#granted}. */
@@ -372,11 +426,14 @@ final class RuleBook {
         }
         if (operation == Operation.READ
                 && type == ResourceType.TOPIC
-                && CopyRules.holdsCopies(name)) {
-            boolean wholeTopic = client == null && name.indexOf('/') < 0;
-            if (withholdsCopies(principal, groups, host, client, name, wholeTopic)) {
-                return false;
-            }
+                && CopyRules.holdsCopies(name)
+                && withholdsCopies(principal, groups, host, client, name)) {
+            return false;
+        }
+        if (type == ResourceType.CLUSTER
+                && ClientResources.isAdministrative(operation, name)
+                && !mayAdminister(principal, groups, host, operation, name)) {
+            return false;
         }
         if (operation == Operation.WRITE
                 && type == ResourceType.TOPIC
@@ -388,22 +445,36 @@ final class RuleBook {
                 && tenant.matches(Effect.ALLOW, principal, groups, host, client, bit, type, name);
     }
 
+    /**
+     * Ordinary clients have a wildcard rule for the cluster. It covers an administrative resource
+     * only for a user who also has the operation on all users, as the roles do.
+     */
+    private boolean mayAdminister(
+            Principal user, List<String> groups, String host, Operation operation, String name) {
+        return allowed(user, groups, host, null, operation, ResourceType.USER, "*")
+                || granted(
+                        user,
+                        groups,
+                        host,
+                        operation,
+                        ResourceType.CLUSTER,
+                        name,
+                        it -> it.patternType() == PatternType.LITERAL && it.pattern().equals(name));
+    }
+
     /** Returns true if the {@link CopyRules} deny reading a topic or an address. */
     boolean withholdsCopies(
             Principal user,
             List<String> groups,
             String host,
             @Nullable Client client,
-            String name,
-            boolean wholeTopic) {
+            String name) {
         Pages tenant = pages.get(user.tenant());
         if (tenant == null) {
             return false;
         }
-        Function<CopyRules, RuleMatcher> denials =
-                wholeTopic ? CopyRules::ofTopics : CopyRules::ofAddresses;
         boolean denied =
-                (tenant.matchesCopies(denials, user, groups, host, client, name)
+                (tenant.matchesCopies(CopyRules::denied, user, groups, host, client, name)
                                 && !copyFree.contains(user.tenant(), name))
                         || tenant.deniesOwner(user, groups, host, client, READ, name);
         return denied
@@ -414,7 +485,7 @@ final class RuleBook {
     boolean deniesCopiesIn(Principal user, List<String> groups, String host, String topic) {
         Pages tenant = pages.get(user.tenant());
         return tenant != null
-                && tenant.matchesCopies(CopyRules::ofAddresses, user, groups, host, null, topic)
+                && tenant.matchesCopies(CopyRules::denied, user, groups, host, null, topic)
                 && !tenant.matchesCopies(CopyRules::exceptions, user, groups, host, null, topic);
     }
 

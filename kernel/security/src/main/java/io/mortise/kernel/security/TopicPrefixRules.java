@@ -76,31 +76,8 @@ final class TopicPrefixRules {
         return allowed;
     }
 
-    /** Returns true if a rule denies the operation on an address that a topic can hold. */
-    static boolean denyPartOf(
-            Iterable<AccessRule> rules,
-            Principal principal,
-            List<String> groups,
-            String host,
-            Operation operation,
-            String topic) {
-        for (AccessRule stored : rules) {
-            AccessRule rule =
-                    concerns(stored, principal, groups, host)
-                            ? UserPlaceholder.resolve(stored, principal)
-                            : null;
-            if (rule != null
-                    && rule.effect() == Effect.DENY
-                    && (Operations.denied(rule.operation()) & Operations.bit(operation)) != 0
-                    && mayMatchBelow(
-                            stored.patternType() == PatternType.REGEX ? stored : rule, topic)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean mayMatchBelow(AccessRule rule, String topic) {
+    /** Returns true if a rule can match an address that a topic can hold. */
+    static boolean mayMatchBelow(AccessRule rule, String topic) {
         if (topic.equals(CatchAllTopic.NAME)) {
             return mayMatchInCatchAll(rule);
         }
@@ -138,7 +115,7 @@ final class TopicPrefixRules {
     }
 
     /** Returns a text, possibly empty, with which every match of an expression begins. */
-    private static String literalStart(String regex) {
+    static String literalStart(String regex) {
         Matcher start = LITERAL_START.matcher(regex);
         return !regex.contains("|") && start.lookingAt() ? start.group(1).replace("\\", "") : "";
     }
@@ -151,7 +128,7 @@ final class TopicPrefixRules {
                 && coversHost(rule.host(), host);
     }
 
-    private static boolean coversHost(String pattern, String host) {
+    static boolean coversHost(String pattern, String host) {
         if (pattern.equals(ANY) || pattern.equals(host)) {
             return true;
         }
@@ -159,7 +136,8 @@ final class TopicPrefixRules {
         return hosts != null && hosts.contains(host);
     }
 
-    private static boolean matchesAll(AccessRule rule, String prefix) {
+    /** Returns true if a rule matches all names with the prefix. */
+    static boolean matchesAll(AccessRule rule, String prefix) {
         String pattern = rule.pattern();
         return switch (rule.patternType()) {
             case LITERAL -> pattern.equals(ANY);

@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.StoredCredential;
 
@@ -16,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes the credential, the role and the groups of a stored user in one command, so that the user
- * never has a mixture of its old and new rights. Not thread-safe.
+ * Removes a stored user, or changes its credential, role and groups, in one command, so that the
+ * user never has a mixture of its old and new rights. Not thread-safe.
  */
 public final class UserChange {
     private final Metadata metadata;
@@ -46,8 +47,20 @@ public final class UserChange {
         steps.add(memberships.assigning(user, groups));
     }
 
-    /** Stores all changes, or none if one is refused. */
-    public CompletionStage<Void> commit() {
-        return metadata.changeAll(List.copyOf(steps));
+    /** Removes the user, and unless they are kept, the rules that allow it something by name. */
+    public void remove(boolean keepRules) {
+        steps.add(MetadataUsers.removing(user.tenant(), user.name(), keepRules));
+    }
+
+    /**
+     * Stores all changes, or none if one is refused.
+     *
+     * @param administered the tenant that must keep an administrator, or null
+     */
+    public CompletionStage<Void> commit(@Nullable TenantId administered) {
+        Metadata.Decision<Void> all = Metadata.combined(List.copyOf(steps));
+        return metadata.change(
+                AccessInvariants.keepingAdministrator(
+                        administered, AccessInvariants.keepingClosed(all)));
     }
 }

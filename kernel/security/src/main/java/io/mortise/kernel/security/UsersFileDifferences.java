@@ -8,6 +8,8 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFile.NewUser;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.security.SecretComparison.Match;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Principal;
@@ -16,6 +18,7 @@ import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -79,17 +82,43 @@ final class UsersFileDifferences {
     /** Compares password and signing secret. Takes as long as a login. */
     Match compare(NewUser user, StoredUser storedUser) {
         StoredCredential stored = StoredCredential.parse(storedUser.credential());
-        StoredCredential listed =
-                StoredCredential.NONE
-                        .withSigningSecret(user.signingSecret())
-                        .withPasswordOf(
-                                StoredCredential.parse(
-                                        Objects.requireNonNullElse(user.credential(), "")));
-        if (!Objects.equals(listed.signingSecret(), stored.signingSecret())) {
-            return Match.DIFFERENT;
+        return Objects.equals(signingSecret(user), stored.signingSecret())
+                ? comparePassword(user, stored)
+                : Match.DIFFERENT;
+    }
+
+    /** Like {@link #compare}, without the signing secret. */
+    Match comparePassword(NewUser user, StoredCredential stored) {
+        String password = user.password();
+        return password == null
+                ? SecretComparison.ofCredential(
+                        encode(user).withSigningSecret(null), stored.withSigningSecret(null))
+                : SecretComparison.ofPassword(security, password, stored);
+    }
+
+    /** An encoded credential may include a signing secret. */
+    static @Nullable String signingSecret(NewUser user) {
+        String included =
+                StoredCredential.parse(Objects.requireNonNullElse(user.credential(), ""))
+                        .signingSecret();
+        return included == null ? user.signingSecret() : included;
+    }
+
+    /** Returns the stored form of a user's secrets. Hashing a password takes as long as a login. */
+    StoredCredential encode(NewUser user) {
+        String password = user.password();
+        String credential =
+                password == null
+                        ? Objects.requireNonNullElse(user.credential(), "")
+                        : security.encode(password.getBytes(StandardCharsets.UTF_8));
+        if (credential == null) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "the password of user '"
+                            + user.name()
+                            + "' cannot be stored: no authenticator that stores passwords is"
+                            + " running; start one, such as auth-builtin");
         }
-        return user.password() == null
-                ? SecretComparison.ofCredential(listed, stored)
-                : SecretComparison.ofPassword(security, user.password(), stored);
+        return StoredCredential.parse(credential).withSigningSecret(signingSecret(user));
     }
 }

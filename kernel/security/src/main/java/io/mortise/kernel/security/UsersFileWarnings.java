@@ -10,12 +10,11 @@ import io.mortise.spi.security.AccessRule;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Builds the warnings that users.yaml will undo a change at the next start. Each method is called
- * after the change, may read the file, and returns null if the change is permanent.
+ * Builds the warnings that the next start will undo a change. Each method is called after the
+ * change, may read the file, and returns null if the change is permanent.
  */
 public final class UsersFileWarnings {
     private static final String AUTHORITATIVE =
@@ -26,7 +25,6 @@ public final class UsersFileWarnings {
 
     private final Supplier<@Nullable UsersFile> file;
     private final UsersFileMode mode;
-    private final AccessRules rules;
     private final @Nullable String definitionsWarning;
 
     /**
@@ -34,14 +32,10 @@ public final class UsersFileWarnings {
      * @param importsDefinitions whether the AMQP plugin imports users and rules at each start
      */
     public UsersFileWarnings(
-            Supplier<@Nullable UsersFile> file,
-            UsersFileMode mode,
-            AccessRules rules,
-            boolean importsDefinitions) {
+            Supplier<@Nullable UsersFile> file, UsersFileMode mode, boolean importsDefinitions) {
         this.definitionsWarning = importsDefinitions ? DEFINITIONS : null;
         this.file = file;
         this.mode = mode;
-        this.rules = rules;
     }
 
     /** Returns true if each start replaces all users and rules with those of the file. */
@@ -50,49 +44,23 @@ public final class UsersFileWarnings {
     }
 
     public @Nullable String userRemoved(TenantId tenant, String name) {
-        boolean listed =
-                current().users().stream()
-                        .anyMatch(user -> user.tenant().equals(tenant) && user.name().equals(name));
-        return listed
-                ? "users.yaml has the user '%s': remove it there too, or the next start adds it again"
-                        .formatted(name)
-                : definitionsWarning;
+        boolean returns =
+                isAuthoritative()
+                        && current().users().stream()
+                                .anyMatch(
+                                        it -> it.tenant().equals(tenant) && it.name().equals(name));
+        return returns ? AUTHORITATIVE : definitionsWarning;
     }
 
     public @Nullable String ruleRemoved(String id) {
-        return current().rules().stream().anyMatch(rule -> rule.id().equals(id))
-                ? "users.yaml has this rule: remove it there too, or the next start adds it again"
-                : definitionsWarning;
+        boolean returns =
+                isAuthoritative() && current().rules().stream().anyMatch(it -> it.id().equals(id));
+        return returns ? AUTHORITATIVE : definitionsWarning;
     }
 
-    /** Returns the warning for a new user, or for a new password, signing secret or role. */
-    public @Nullable String userChanged(TenantId tenant, String name, boolean roleChanged) {
-        if (mode == UsersFileMode.AUTHORITATIVE) {
-            return AUTHORITATIVE;
-        }
-        boolean rulesReturn =
-                roleChanged
-                        && current().rules().stream()
-                                .filter(rule -> rule.tenant().equals(tenant))
-                                .filter(rule -> rule.principal().equals(AccessRule.USER + name))
-                                .anyMatch(rule -> rules.find(rule.id()) == null);
-        return rulesReturn
-                ? ("users.yaml gives '%s' a role or rules that the user does not have now: change"
-                                + " them there too, or the next start adds them again")
-                        .formatted(name)
-                : null;
-    }
-
-    /** Returns the warning for a user whose groups were set. */
-    public @Nullable String groupsChanged(TenantId tenant, String name, Set<String> groups) {
-        boolean groupsReturn =
-                current().users().stream()
-                        .filter(user -> user.tenant().equals(tenant) && user.name().equals(name))
-                        .anyMatch(user -> !groups.containsAll(user.groups()));
-        return groupsReturn
-                ? "users.yaml gives '%s' further groups: remove them there too, or the next start adds them again"
-                        .formatted(name)
-                : null;
+    /** Returns the warning for a new user, or for a new password, signing secret, role or group. */
+    public @Nullable String userChanged() {
+        return isAuthoritative() ? AUTHORITATIVE : null;
     }
 
     public @Nullable String rulesAdded(List<AccessRule> added) {

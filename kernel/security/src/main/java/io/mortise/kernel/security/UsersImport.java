@@ -4,12 +4,12 @@ package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFile.NewUser;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
-import io.mortise.kernel.metadata.MetadataImage.UserKey;
 import io.mortise.kernel.runtime.Stages;
+import io.mortise.kernel.security.ImportChanges.UserUpdate;
 import io.mortise.kernel.security.SecretComparison.Match;
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
@@ -27,12 +27,11 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -59,14 +58,6 @@ public final class UsersImport {
                     "users-yaml-import-in-progress",
                     Operation.READ);
 
-    /**
-     * The prepared change for one user of the file.
-     *
-     * @param match how the stored secrets compare with the file's, or null for a new user
-     * @param next the user to store, or null to keep the stored secrets
-     */
-    private record UserUpdate(NewUser user, @Nullable Match match, @Nullable StoredUser next) {}
-
     private final Metadata metadata;
     private final MetadataUsers users;
     private final AccessRules rules;
@@ -80,103 +71,137 @@ public final class UsersImport {
     }
 
     /**
-     * Adds what is missing, and logs all other differences.
+     * Applies the {@linkplain UsersFileEdits edits} of the file since its last import. An empty
+     * file changes nothing. Needs {@link FeatureLevel#SAFE_DEFAULTS}.
      *
-     * @param administrator the user that the environment defines, or null
-     * @param background compares the passwords, which is too slow for the start
+     * @param administrator the user that the environment defines, or null; it keeps its rules
      */
-    public void addAndReport(UsersFile file, @Nullable String administrator, Executor background) {
+    public void applyEdits(UsersFile file, @Nullable String administrator) {
         MetadataImage before = metadata.image();
-        List<AccessRule> missingRules = missingRules(file);
-        log("Added {} from users.yaml", add(file), UsersImport::describe);
-        logAddedRules(missingRules, before);
-        var differences = new UsersFileDifferences(file, metadata.image(), security, administrator);
-        log("Stored, but not in users.yaml: {}", differences.extraUsers(), UsersImport::describe);
-        log("Stored, but not in users.yaml: {}", differences.extraRules(), UsersImport::describe);
-        List<NewUser> existing =
-                file.users().stream().filter(user -> find(before, user) != null).toList();
-        background.execute(() -> reportSecrets(existing, differences));
+        SuppliedAccess previous = SuppliedAccess.of(before);
+        if ((file.users().isEmpty() && file.rules().isEmpty()) || isUnchanged(file, previous)) {
+            return;
+        }
+        var differences = new UsersFileDifferences(file, before, security, administrator);
+        var edits = new UsersFileEdits(file, before, previous, differences);
+        apply(edits.changes());
+        edits.supplied(encodedDigest(file)).store(metadata);
+        if (previous.digest() == null) {
+            log(
+                    "Stored, but not in users.yaml: {}",
+                    differences.extraUsers(),
+                    it -> describe(principal(it)));
+            log(
+                    "Stored, but not in users.yaml: {}",
+                    differences.extraRules(),
+                    UsersImport::describe);
+        }
     }
 
-    private void reportSecrets(List<NewUser> existing, UsersFileDifferences differences) {
-        for (NewUser user : existing) {
-            if (Thread.currentThread().isInterrupted()) {
-                return; // The broker is stopping.
-            }
-            StoredUser stored = users.find(user.tenant(), user.name());
-            if (stored != null && differences.compare(user, stored) == Match.DIFFERENT) {
-                LOG.warn(
-                        "The password or signing secret of {} differs from users.yaml. The stored"
-                                + " one stays valid. Change it with 'mortise user put', or set"
-                                + " security.usersFile to 'authoritative'.",
-                        describe(stored));
-            }
-        }
+    private boolean isUnchanged(UsersFile file, SuppliedAccess previous) {
+        String digest = previous.digest();
+        return digest != null
+                && SecretComparison.ofPassword(
+                                security, file.digest(), StoredCredential.parse(digest))
+                        == Match.SAME;
+    }
+
+    /** One slow hash of the whole file saves the next start from checking each password. */
+    private String encodedDigest(UsersFile file) {
+        return file.users().stream().allMatch(it -> it.password() == null)
+                ? ""
+                : Objects.requireNonNullElse(
+                        security.encode(file.digest().getBytes(StandardCharsets.UTF_8)), "");
     }
 
     /**
      * Makes the stored users and rules equal to those of the file.
      *
-     * <p>No intermediate state allows a request that both the old and the new state deny. The rules
-     * are first narrowed to the denials of either state and the allowing rules common to both. Each
-     * user then changes in one command, so it has either its old secrets and groups with at most
-     * its old rights, or its new ones with at most its new rights. Only then are the rules widened
-     * to those of the file. A right that moves from one rule to another is missing in between.
-     *
      * @param administrator the user that the environment defines, or null; it keeps its rules
      */
     public void replaceAll(UsersFile file, @Nullable String administrator) {
-        MetadataImage before = metadata.image();
-        var differences = new UsersFileDifferences(file, before, security, administrator);
-        List<AccessRule> missingRules = missingRules(file);
-        List<AccessRule> extraRules = differences.extraRules();
-        List<StoredUser> extraUsers = differences.extraUsers();
-        // Hashing is slow and can fail, so it is done before any right is withdrawn.
-        List<UserUpdate> updates =
+        var differences = new UsersFileDifferences(file, metadata.image(), security, administrator);
+        List<UserUpdate> updates = new ArrayList<>();
+        for (NewUser user : file.users()) {
+            StoredUser stored = users.find(user.tenant(), user.name());
+            boolean same = stored != null && differences.compare(user, stored) == Match.SAME;
+            updates.add(
+                    new UserUpdate(
+                            principal(user),
+                            same ? null : differences.encode(user),
+                            user.groups()));
+        }
+        List<Principal> extraUsers =
+                differences.extraUsers().stream().map(UsersImport::principal).toList();
+        apply(new ImportChanges(updates, extraUsers, file.rules(), differences.extraRules()));
+        SuppliedAccess.NONE.store(metadata);
+    }
+
+    /** Adds the missing users and rules, and records nothing. */
+    public void add(UsersFile file) {
+        var differences = new UsersFileDifferences(file, metadata.image(), security, null);
+        List<UserUpdate> missing =
                 file.users().stream()
-                        .map(it -> prepare(it, find(before, it), differences))
+                        .filter(it -> users.find(it.tenant(), it.name()) == null)
+                        .map(
+                                it ->
+                                        new UserUpdate(
+                                                principal(it), differences.encode(it), it.groups()))
+                        .toList();
+        apply(new ImportChanges(missing, List.of(), file.rules(), List.of()));
+    }
+
+    /**
+     * No intermediate state allows a request that both the old and the new state deny. The rules
+     * are first narrowed to the denials of either state and the allowing rules common to both. Each
+     * user then changes in one command, so it has either its old secrets and groups with at most
+     * its old rights, or its new ones with at most its new rights. Only then are the rules widened
+     * to the new ones. A right that moves from one rule to another is missing in between.
+     */
+    private void apply(ImportChanges changes) {
+        MetadataImage before = metadata.image();
+        List<AccessRule> missingRules =
+                changes.addedRules().stream()
+                        .distinct()
+                        .filter(it -> rules.find(it.id()) == null)
                         .toList();
         boolean mayBecomeOpen =
-                (before.users().isEmpty() || file.users().isEmpty())
-                        && !(extraRules.isEmpty() && extraUsers.isEmpty())
-                        && file.rules().stream().noneMatch(it -> it.effect() == Effect.DENY);
-        List<AccessRule> placeholder = mayBecomeOpen ? List.of(PLACEHOLDER) : List.of();
+                before.users().size() == changes.removedUsers().size()
+                        && !(changes.removedRules().isEmpty() && changes.removedUsers().isEmpty());
 
-        addRules(placeholder, Effect.DENY);
-        addRules(file.rules(), Effect.DENY);
-        removeRules(extraRules, Effect.ALLOW);
-        replaceUsers(updates, extraUsers);
-        addRules(file.rules(), Effect.ALLOW);
-        removeRules(extraRules, Effect.DENY);
-        removeRules(placeholder, Effect.DENY);
+        addRules(mayBecomeOpen ? List.of(PLACEHOLDER) : List.of(), Effect.DENY);
+        addRules(missingRules, Effect.DENY);
+        removeRules(changes.removedRules(), Effect.ALLOW);
+        storeUsers(changes.updatedUsers());
+        changes.removedUsers()
+                .forEach(it -> Stages.join(users.update(it.tenant(), it.name(), _ -> null)));
+        addRules(missingRules, Effect.ALLOW);
+        removeRules(changes.removedRules(), Effect.DENY);
+        removeRules(List.of(PLACEHOLDER), Effect.DENY);
 
         logAddedRules(missingRules, before);
-        log("Removed {}, which is not in users.yaml", extraRules, UsersImport::describe);
+        log(
+                "Removed {}, which is not in users.yaml",
+                changes.removedUsers(),
+                UsersImport::describe);
+        log(
+                "Removed {}, which is not in users.yaml",
+                changes.removedRules(),
+                UsersImport::describe);
     }
 
-    private UserUpdate prepare(
-            NewUser user, @Nullable StoredUser current, UsersFileDifferences differences) {
-        Match match = current == null ? null : differences.compare(user, current);
-        return new UserUpdate(user, match, match == Match.SAME ? null : stored(user));
-    }
-
-    private void replaceUsers(List<UserUpdate> updates, List<StoredUser> extraUsers) {
-        List<StoredUser> added = new ArrayList<>();
-        List<StoredUser> changed = new ArrayList<>();
+    private void storeUsers(List<UserUpdate> updates) {
+        List<Principal> added = new ArrayList<>();
+        List<Principal> changed = new ArrayList<>();
         for (UserUpdate update : updates) {
-            StoredUser next = update.next();
-            store(update.user(), next == null ? null : users.putting(next), update.user().groups());
-            if (update.match() == null) {
-                added.add(next);
-            } else if (update.match() == Match.DIFFERENT) {
-                changed.add(next);
+            Principal user = update.user();
+            if (update.credential() != null) {
+                (users.find(user.tenant(), user.name()) == null ? added : changed).add(user);
             }
+            store(update);
         }
         log("Added {} from users.yaml", added, UsersImport::describe);
         log("Set the secrets of {} to those of users.yaml", changed, UsersImport::describe);
-        extraUsers.forEach(
-                user -> Stages.join(users.update(user.tenant(), user.name(), _ -> null)));
-        log("Removed {}, which is not in users.yaml", extraUsers, UsersImport::describe);
     }
 
     private void addRules(List<AccessRule> candidates, Effect effect) {
@@ -189,10 +214,6 @@ public final class UsersImport {
         candidates.stream()
                 .filter(rule -> rule.effect() == effect)
                 .forEach(rule -> Stages.join(rules.change(List.of(rule), List.of())));
-    }
-
-    private List<AccessRule> missingRules(UsersFile file) {
-        return file.rules().stream().distinct().filter(it -> rules.find(it.id()) == null).toList();
     }
 
     private void logAddedRules(List<AccessRule> missing, MetadataImage before) {
@@ -224,64 +245,42 @@ public final class UsersImport {
     /**
      * Stores a user's credential and groups in one command, so that it cannot log in without the
      * denials of its groups.
-     *
-     * @param credential the change of the credential, or null to keep it
      */
-    private void store(
-            NewUser user, Metadata.@Nullable Decision<Void> credential, Set<String> groups) {
-        if (groups.equals(storedGroups(user))) {
-            if (credential != null) {
-                Stages.join(metadata.change(credential));
-            }
-        } else {
-            Metadata.Decision<Void> assignment =
-                    security.memberships().assigning(principal(user), groups);
-            Stages.join(
-                    metadata.changeAll(
-                            credential == null
-                                    ? List.of(assignment)
-                                    : List.of(credential, assignment)));
+    private void store(UserUpdate update) {
+        Principal user = update.user();
+        List<Metadata.Decision<Void>> steps = new ArrayList<>();
+        StoredCredential credential = update.credential();
+        if (credential != null) {
+            steps.add(users.putting(new StoredUser(user.tenant(), user.name(), credential.text())));
+        }
+        boolean changesGroups = !update.groups().equals(storedGroups(user));
+        if (changesGroups) {
+            steps.add(security.memberships().assigning(user, update.groups()));
+        }
+        if (!steps.isEmpty()) {
+            Stages.join(metadata.changeAll(steps));
+        }
+        if (changesGroups) {
             LOG.info(
                     "Set the groups of user '{}' to {} from users.yaml",
                     user.name(),
-                    new TreeSet<>(groups));
+                    new TreeSet<>(update.groups()));
         }
     }
 
     /** A new user does not inherit the groups of an external user of its name. */
-    private Set<String> storedGroups(NewUser user) {
+    private Set<String> storedGroups(Principal user) {
         return users.find(user.tenant(), user.name()) == null
-                ? new HashSet<>()
-                : new HashSet<>(Membership.groups(metadata.image(), principal(user)));
+                ? Set.of()
+                : Set.copyOf(Membership.groups(metadata.image(), user));
     }
 
     private static Principal principal(NewUser user) {
         return new Principal(user.tenant(), user.name(), false);
     }
 
-    /** Adds the missing users, signing secrets, groups and rules, and returns the new users. */
-    List<StoredUser> add(UsersFile file) {
-        // Denials come first, because stored rules may already allow something to a new user.
-        addRules(file.rules(), Effect.DENY);
-        List<StoredUser> added = new ArrayList<>();
-        for (NewUser user : file.users()) {
-            Metadata.Decision<Void> credential = null;
-            if (users.find(user.tenant(), user.name()) == null) {
-                added.add(stored(user));
-                credential = users.putting(added.getLast());
-            } else if (user.signingSecret() != null) {
-                credential = users.updating(user.tenant(), user.name(), now -> signing(now, user));
-            }
-            Set<String> groups = storedGroups(user);
-            groups.addAll(user.groups());
-            store(user, credential, groups);
-        }
-        addRules(file.rules(), Effect.ALLOW);
-        return added;
-    }
-
-    private static @Nullable StoredUser find(MetadataImage image, NewUser user) {
-        return image.users().find(new UserKey(user.tenant(), user.name()));
+    private static Principal principal(StoredUser user) {
+        return new Principal(user.tenant(), user.name(), false);
     }
 
     private static <T> void log(String format, List<T> items, Function<T, String> describe) {
@@ -293,7 +292,7 @@ public final class UsersImport {
         }
     }
 
-    private static String describe(StoredUser user) {
+    private static String describe(Principal user) {
         return "user '" + user.name() + "'" + ofTenant(user.tenant());
     }
 
@@ -311,43 +310,5 @@ public final class UsersImport {
 
     private static String ofTenant(TenantId tenant) {
         return tenant.equals(TenantId.DEFAULT) ? "" : " of tenant '" + tenant.name() + "'";
-    }
-
-    /** Adds the file's signing secret to a credential that has none. */
-    private static @Nullable StoredCredential signing(
-            @Nullable StoredCredential now, NewUser user) {
-        return now == null || now.signingSecret() != null
-                ? now
-                : now.withSigningSecret(user.signingSecret());
-    }
-
-    private StoredUser stored(NewUser user) {
-        StoredCredential stored =
-                StoredCredential.NONE
-                        .withSigningSecret(user.signingSecret())
-                        .withPasswordOf(StoredCredential.parse(password(user)));
-        return new StoredUser(user.tenant(), user.name(), stored.text());
-    }
-
-    /**
-     * Returns the password's stored form, or an empty string for a user with only a signing secret.
-     */
-    private String password(NewUser user) {
-        String credential = user.credential();
-        String password = user.password();
-        if (credential == null && password == null) {
-            return "";
-        } else if (credential == null && password != null) {
-            credential = security.encode(password.getBytes(StandardCharsets.UTF_8));
-        }
-        if (credential == null) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "the password of user '"
-                            + user.name()
-                            + "' cannot be stored: no authenticator that stores passwords is"
-                            + " running; start one, such as auth-builtin");
-        }
-        return credential;
     }
 }

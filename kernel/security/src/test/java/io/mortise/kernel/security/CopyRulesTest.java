@@ -21,30 +21,25 @@ import java.util.concurrent.CompletableFuture;
 final class CopyRulesTest extends SecurityFixture {
     @ParameterizedTest
     @CsvSource({
-        "LITERAL, payroll, READ, false, false",
-        "PREFIX, pay, ALL, false, false",
-        "FILTER, payroll/#, READ, false, false",
-        "REGEX, ^\\$SYS|payroll, READ, false, false",
-        "FILTER, payroll/+, READ, true, false",
-        "LITERAL, payroll, WRITE, true, true",
-        "FILTER, $SYS/#, READ, true, true",
-        "LITERAL, amq.direct, READ, true, true",
-        "REGEX, ^(?!amq\\.)pay, READ, true, true"
+        "LITERAL, payroll, READ, false",
+        "PREFIX, pay, ALL, false",
+        "FILTER, payroll/#, READ, false",
+        "REGEX, ^\\$SYS|payroll, READ, false",
+        "FILTER, payroll/+, READ, false",
+        "LITERAL, payroll, WRITE, true",
+        "FILTER, $SYS/#, READ, true",
+        "LITERAL, amq.direct, READ, true",
+        "REGEX, ^(?!amq\\.)pay, READ, true"
     })
-    void denialOfAGroup(
-            PatternType type,
-            String pattern,
-            Operation operation,
-            boolean readsTopic,
-            boolean readsAddress) {
+    void denialOfAGroup(PatternType type, String pattern, Operation operation, boolean reads) {
         user("ann", "x");
         done(security.memberships().assign(ANN, List.of("guests")));
         rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
         rule(Effect.DENY, "Group:guests", type, pattern, operation);
 
-        assertThat(may(ANN, Operation.READ, "amq.default")).isEqualTo(readsTopic);
-        assertThat(may(ANN, Operation.READ, "amq.default/q")).isEqualTo(readsAddress);
-        if (!readsTopic) {
+        assertThat(may(ANN, Operation.READ, "amq.default")).isEqualTo(reads);
+        assertThat(may(ANN, Operation.READ, "amq.default/q")).isEqualTo(reads);
+        if (!reads) {
             assertThat(security.allowedOnTopics(ANN, "::1", Operation.READ, "a")).isFalse();
         }
         assertThat(may(ANN, Operation.WRITE, "amq.default/q")).isTrue();

@@ -579,7 +579,7 @@ class GroupsTest extends SecurityFixture {
         change.credential(_ -> StoredCredential.parse("x"));
         change.role(Role.READER);
         change.groups(Set.of("guests"));
-        done(change.commit());
+        done(change.commit(null));
 
         assertThat(seen).containsExactly(List.of(true, false));
     }

@@ -55,6 +55,12 @@ final class LoginsTest extends SecurityFixture {
 
     @Test
     void usersWhoMustShowAgainWhoTheyAreAreTold() {
+        rule(
+                Effect.DENY,
+                "User:other",
+                PatternType.LITERAL,
+                "t",
+                Operation.READ); // Stays to the end.
         List<Object> heard = new ArrayList<>();
         var registration = security.onRevoked(heard::add);
         rule(Effect.ALLOW, "User:ann", PatternType.LITERAL, "t", Operation.READ);
@@ -160,6 +166,12 @@ final class LoginsTest extends SecurityFixture {
 
     @Test
     void forgetsACredentialWhenTheUserChanges() {
+        rule(
+                Effect.DENY,
+                "User:other",
+                PatternType.LITERAL,
+                "t",
+                Operation.READ); // Stays to the end.
         security.register("plain", new Plain());
         user("ann", "a");
         assertThat(judged("ann", "a")).isEqualTo("ann");
@@ -289,6 +301,12 @@ final class LoginsTest extends SecurityFixture {
     /** Devices send what all of their kind have, or what another broker wanted. */
     @Test
     void aNameThatNobodyHasIsAnonymousUntilSomebodyHasIt() {
+        rule(
+                Effect.DENY,
+                "User:other",
+                PatternType.LITERAL,
+                "t",
+                Operation.READ); // Stays to the end.
         security.register("plain", new Plain());
         assertThat(judged("stranger", "x")).isEqualTo("ANONYMOUS");
         user("stranger", "x");

@@ -31,10 +31,13 @@ final class RuleChecksTest extends SecurityFixture {
         user("ann", "a");
         assertThat(may(Principal.ANONYMOUS, Operation.WRITE, "t")).isFalse();
         assertThat(may(ANN, Operation.WRITE, "t")).isFalse();
+        assertThatThrownBy(() -> done(users.update(TenantId.DEFAULT, "ann", _ -> null)))
+                .hasMessageContaining("no user and no rule would remain");
+        AccessRule last = rule(Effect.DENY, "User:bob", PatternType.LITERAL, "*", Operation.ALL);
         done(users.remove(TenantId.DEFAULT, "ann"));
-        assertThat(may(Principal.ANONYMOUS, Operation.WRITE, "t")).isTrue();
-        rule(Effect.DENY, "User:bob", PatternType.LITERAL, "*", Operation.ALL);
-        assertThat(may(ANN, Operation.WRITE, "t")).isFalse();
+        assertThatThrownBy(() -> done(rules.change(List.of(last), List.of())))
+                .hasMessageContaining("no user and no rule would remain");
+        assertThat(may(Principal.ANONYMOUS, Operation.WRITE, "t")).isFalse();
     }
 
     @Test
@@ -140,7 +143,7 @@ final class RuleChecksTest extends SecurityFixture {
         AccessRule read = rule(Effect.ALLOW, "User:ann", PatternType.LITERAL, "t", Operation.READ);
         AccessRule write =
                 rule(Effect.ALLOW, "User:bob", PatternType.LITERAL, "t", Operation.WRITE);
-        done(rules.remove(write.id()));
+        done(rules.remove(write.id(), null));
         long before = security.version();
         done(rules.change(List.of(read), List.of(write)));
         assertThat(security.version()).isEqualTo(before + 1);
@@ -159,7 +162,7 @@ final class RuleChecksTest extends SecurityFixture {
         assertThat(may(BOB, Operation.READ, "factory/1/temp")).isTrue();
         AccessRule all = rule(Effect.DENY, "User:*", PatternType.LITERAL, "*", Operation.ALL);
         assertThat(may(ANN, Operation.READ, "factory/1/temp")).isFalse();
-        done(rules.remove(all.id()));
+        done(rules.remove(all.id(), null));
         assertThat(may(ANN, Operation.READ, "factory/1/temp")).isTrue();
     }
 
@@ -221,16 +224,16 @@ final class RuleChecksTest extends SecurityFixture {
                 }
             }
             if (i % 10 == 9) {
+                rule(Effect.ALLOW, "User:nobody", PatternType.LITERAL, "x", Operation.ALL);
                 all.forEach(rule -> done(remove(rule)));
                 all.clear();
-                rule(Effect.ALLOW, "User:nobody", PatternType.LITERAL, "x", Operation.ALL);
             }
         }
     }
 
     private CompletionStage<Void> remove(AccessRule rule) {
         return rules.all(TenantId.DEFAULT).contains(rule)
-                ? rules.remove(rule.id())
+                ? rules.remove(rule.id(), null)
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -267,7 +270,9 @@ final class RuleChecksTest extends SecurityFixture {
         AccessRule rule = rule(Effect.ALLOW, "User:ann", PatternType.LITERAL, "t", Operation.READ);
         long added = security.version();
         assertThat(added).isGreaterThan(before);
-        done(rules.remove(rule.id()));
+        rule(Effect.ALLOW, "User:bob", PatternType.LITERAL, "t", Operation.READ);
+        added = security.version();
+        done(rules.remove(rule.id(), null));
         long removed = security.version();
         assertThat(removed).isGreaterThan(added);
         user("ann", "a");

@@ -42,18 +42,17 @@ final class StoredUsersTest extends SecurityFixture {
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("auth-builtin");
             broker.security.register("plain", new Plain());
-            assertThat(broker.imports.add(file)).hasSize(1);
-            assertThat(broker.imports.add(file)).isEmpty();
+            broker.imports.add(file);
+            var added = broker.metadata.image();
+            broker.imports.add(file);
+            assertThat(added.users().size()).isEqualTo(1);
+            assertThat(broker.metadata.image()).isSameAs(added);
             assertThat(broker.annMayRead("t")).isTrue();
             assertThat(broker.metadata.image().rules().size()).isEqualTo(1);
 
-            broker.imports.add(
-                    UsersFile.read("users.yaml", "users: [{name: ann, signingSecret: 012345}]"));
-            broker.imports.add(
-                    UsersFile.read(
-                            "users.yaml",
-                            "users: [{name: ann, signingSecret: later}, {name: bob, signingSecret:"
-                                    + " only}]"));
+            String signing =
+                    "users: [{name: ann, signingSecret: 012345}, {name: bob, signingSecret: only}]";
+            broker.imports.applyEdits(UsersFile.read("users.yaml", signing), null);
             assertThat(ownUsers.all(TenantId.DEFAULT))
                     .map(it -> StoredCredential.parse(it.credential()))
                     .extracting(it -> it.hash().isEmpty() + " " + it.signingSecret())

@@ -179,6 +179,9 @@ final class MessagePublishing {
                     "'retain' and 'expirySeconds' need a value, a key that is a part of an MQTT"
                             + " topic, and no 'partition'; so does a 'qos' other than 1");
         }
+        if (draft.key != null) {
+            call.rights().requireKeyNotDenied(call.tenant(), draft.topic, draft.key);
+        }
         Topic topic = topic(call, draft.topic);
         if (draft.partition >= topic.partitionCount()) {
             throw AdminCall.invalid(

@@ -145,7 +145,8 @@ final class ConfigChange {
         return !config.equals(DeadLetterTopic.NAME_CONFIG)
                 || value == null
                 || value.isBlank()
-                || Access.topic(connection.identity(), Operation.WRITE, value.trim());
+                || (Access.topic(connection.identity(), Operation.WRITE, value.trim())
+                        && connection.identity().deniedKeys(Operation.WRITE, value.trim()) == null);
     }
 
     private static Map<String, String> edited(Map<String, String> own, ConfigEdits edits) {

@@ -63,8 +63,11 @@ record CreateAclsHandler(SecurityAdministration security)
             if (fault != null) {
                 return new ApiError(Errors.INVALID_REQUEST, fault);
             }
-            rules.add(rule);
-            return ApiError.NONE;
+            ApiError error = security.onRule(client, rule);
+            if (error.isSuccess()) {
+                rules.add(rule);
+            }
+            return error;
         } catch (IllegalArgumentException e) {
             return new ApiError(Errors.INVALID_REQUEST, e.getMessage());
         }

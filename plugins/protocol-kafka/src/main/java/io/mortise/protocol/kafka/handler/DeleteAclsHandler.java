@@ -49,7 +49,7 @@ record DeleteAclsHandler(SecurityAdministration security)
                                     .setMatchingAcls(
                                             error.isFailure()
                                                     ? List.of()
-                                                    : take(filter, left, removed)));
+                                                    : take(client, filter, left, removed)));
         }
         Completions changes = new Completions();
         if (!removed.isEmpty()) {
@@ -71,14 +71,20 @@ record DeleteAclsHandler(SecurityAdministration security)
      * Removes and returns the matching ACLs. Each ACL is reported only for its first matching
      * filter, which limits the response size.
      */
-    private static List<DeleteAclsMatchingAcl> take(
-            AclBindingFilter filter, Map<AccessRule, AclBinding> left, List<AccessRule> removed) {
+    private List<DeleteAclsMatchingAcl> take(
+            Identity client,
+            AclBindingFilter filter,
+            Map<AccessRule, AclBinding> left,
+            List<AccessRule> removed) {
         List<DeleteAclsMatchingAcl> matching = new ArrayList<>();
         for (var acls = left.entrySet().iterator(); acls.hasNext(); ) {
             var acl = acls.next();
             if (filter.matches(acl.getValue())) {
-                matching.add(DeleteAclsResponse.matchingAcl(acl.getValue(), ApiError.NONE));
-                removed.add(acl.getKey());
+                ApiError error = security.onRule(client, acl.getKey());
+                matching.add(DeleteAclsResponse.matchingAcl(acl.getValue(), error));
+                if (error.isSuccess()) {
+                    removed.add(acl.getKey());
+                }
                 acls.remove();
             }
         }

@@ -179,7 +179,11 @@ final class ProduceOperation implements Runnable {
         }
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
         long now = services.clock().wallMillis();
-        RecordRules rules = RecordRules.of(known, now);
+        RecordRules rules =
+                RecordRules.of(
+                        known,
+                        now,
+                        connection.identity().deniedKeys(Operation.WRITE, known.name()));
         ProducedBatch.Fault fault = ProducedBatch.validate(bytes, request.version(), rules);
         if (fault == null && bytes != null) {
             fault =
@@ -190,7 +194,11 @@ final class ProduceOperation implements Runnable {
                             bytes);
         }
         if (fault != null && fault.message() != null && transaction == null) {
-            report(new Refusal(Reason.INVALID_REQUEST, fault.message()));
+            boolean denied = fault.error() == Errors.TOPIC_AUTHORIZATION_FAILED;
+            report(
+                    new Refusal(
+                            denied ? Reason.NOT_AUTHORIZED : Reason.INVALID_REQUEST,
+                            fault.message()));
         }
         if (fault != null || bytes == null) {
             return refuse(

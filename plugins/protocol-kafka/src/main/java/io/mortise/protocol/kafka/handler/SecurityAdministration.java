@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Authorizes the administration of users and rules through the Kafka API. Kafka requires ALTER on
- * the cluster; two additional checks prevent that permission from granting more than it does in
- * Kafka. Reads all rules, so it must not run on an event loop.
+ * the cluster; additional checks prevent that permission from granting more than it does in Kafka.
+ * Reads all rules, so it must not run on an event loop.
  */
 record SecurityAdministration(AccessControl access) {
     private static final Set<ResourceType> GRANTED_BY_ACLS =
@@ -79,6 +79,23 @@ record SecurityAdministration(AccessControl access) {
                         rule -> rule.effect() == AccessRule.Effect.ALLOW && isKafkasCluster(rule));
     }
 
+    /** Returns {@link ApiError#NONE} unless the rule is one of a user who outranks the client. */
+    ApiError onRule(Identity client, AccessRule rule) {
+        return rule.isForGroup() || rule.principal().equals(AccessRule.USER + "*")
+                ? ApiError.NONE
+                : onUser(client, rule.principal().substring(AccessRule.USER.length()));
+    }
+
+    private ApiError onUser(Identity client, String user) {
+        if (!access.isOutrankedBy(client.principal(), client.host(), user)) {
+            return ApiError.NONE;
+        }
+        client.refused(Operation.ALTER, ResourceType.USER, user);
+        return denied(
+                "user '%s' has permissions that Kafka ACLs cannot grant, and that the client lacks"
+                        .formatted(user));
+    }
+
     /**
      * Returns {@link ApiError#NONE} if the client may set the user's password. That lets the client
      * act as the user, so it must not gain permissions that no ACL can grant, such as installing
@@ -88,9 +105,11 @@ record SecurityAdministration(AccessControl access) {
      *     other tenants with the same password
      */
     ApiError takeOver(Identity client, String user, List<AccessRule> rules) {
-        if (user.equals(client.principal().name())
+        ApiError higher = onUser(client, user);
+        if (higher.isFailure()
+                || user.equals(client.principal().name())
                 || client.may(Operation.ALTER, ResourceType.USER, user)) {
-            return ApiError.NONE;
+            return higher;
         }
         for (AccessRule rule : rules) {
             if (allows(rule, user) && !withinReach(client, rule)) {

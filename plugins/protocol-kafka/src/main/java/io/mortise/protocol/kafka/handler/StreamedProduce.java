@@ -107,7 +107,11 @@ final class StreamedProduce {
     }
 
     private boolean addIfValid(Topic topic, PartitionProduceData data) {
-        RecordRules rules = RecordRules.of(topic, services.clock().wallMillis());
+        RecordRules rules =
+                RecordRules.of(
+                        topic,
+                        services.clock().wallMillis(),
+                        connection.identity().deniedKeys(Operation.WRITE, topic.name()));
         return PartitionLookup.of(topic, data.index()).partition() != null
                 && data.records() instanceof MemoryRecords records
                 && records.sizeInBytes() <= Integer.parseInt(topic.config("max.message.bytes"))

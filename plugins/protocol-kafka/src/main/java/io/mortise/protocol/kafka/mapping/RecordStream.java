@@ -71,7 +71,15 @@ final class RecordStream {
         if (rules.keyed() && key < 0) {
             return RecordStructure.keyless(index);
         }
-        skip(key, true, end);
+        if (rules.deniedKeys() != null && key >= 0 && read + key <= end) {
+            read += key;
+            Fault denied = rules.keyFault(index, in.readNBytes(key));
+            if (denied != null) {
+                return denied;
+            }
+        } else {
+            skip(key, true, end);
+        }
         skip(varint(), true, end);
         int headers = varint();
         if (headers < 0) {

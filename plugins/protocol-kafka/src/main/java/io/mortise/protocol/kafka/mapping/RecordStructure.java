@@ -64,6 +64,14 @@ final class RecordStructure {
             return keyless(index);
         }
         skip(in, key, true);
+        if (rules.deniedKeys() != null && key >= 0) {
+            byte[] bytes = new byte[key];
+            in.get(in.position() - key, bytes);
+            Fault denied = rules.keyFault(index, bytes);
+            if (denied != null) {
+                return denied;
+            }
+        }
         skip(in, varint(in), true);
         int headers = varint(in);
         if (headers < 0) {

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The authentication state and principal of a connection. A client that sends a regular request
@@ -124,9 +125,20 @@ public final class Identity {
         return remote;
     }
 
-    /** Returns true if the access rules allow the operation for this client. */
+    /**
+     * Returns true if the access rules allow the operation for this client. Kafka reads whole
+     * batches, so a denied part of a topic closes it to readers.
+     */
     public boolean may(Operation operation, ResourceType type, String name) {
-        return security.allowed(principal(), host, operation, type, name);
+        return security.allowed(principal(), host, operation, type, name)
+                && (operation != Operation.READ
+                        || type != ResourceType.TOPIC
+                        || deniedKeys(operation, name) == null);
+    }
+
+    /** Returns a test for the keys in a topic that are denied, or null if there are none. */
+    public @Nullable Predicate<byte[]> deniedKeys(Operation operation, String topic) {
+        return security.deniedKeys(principal(), host, operation, topic);
     }
 
     /** Reports a denied operation to the operator. */

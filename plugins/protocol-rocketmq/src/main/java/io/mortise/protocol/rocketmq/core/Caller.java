@@ -12,7 +12,10 @@ import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * The authenticated sender of a request, with its authorization checks. Thread-safe.
@@ -33,8 +36,17 @@ public record Caller(
         return principal.tenant();
     }
 
+    /** Consumers read whole queues, so a denied part of a topic closes it to them. */
     public boolean may(Operation operation, ResourceType type, String name) {
-        return security.allowed(principal, host, operation, type, name);
+        return security.allowed(principal, host, operation, type, name)
+                && (operation != Operation.READ
+                        || type != ResourceType.TOPIC
+                        || deniedKeys(operation, name) == null);
+    }
+
+    /** Returns a test for the keys in a topic that are denied, or null if there are none. */
+    public @Nullable Predicate<byte[]> deniedKeys(Operation operation, String topic) {
+        return security.deniedKeys(principal, host, operation, topic);
     }
 
     /**

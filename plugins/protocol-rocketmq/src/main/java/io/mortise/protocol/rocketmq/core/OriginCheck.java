@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Withholds the retries and dead letters whose original topic the caller is denied to read. A
- * group's topics need only the right to the group, but a denial still wins. Not thread-safe.
+ * Withholds the retries and dead letters whose original topic the caller is denied to read, in
+ * whole or in part. A group's topics need only the right to the group, but a denial still wins. Not
+ * thread-safe.
  */
 public final class OriginCheck {
     private static final List<String> ORIGINS =
@@ -49,7 +50,9 @@ public final class OriginCheck {
         Map<String, String> properties = MessageMapping.properties(message);
         for (String property : ORIGINS) {
             String origin = properties.get(property);
-            if (origin != null && current.test(stored(origin))) {
+            if (origin != null
+                    && (current.test(stored(origin))
+                            || caller.deniedKeys(Operation.READ, stored(origin)) != null)) {
                 return new Refusal(
                         Reason.NOT_AUTHORIZED,
                         "the message at offset %d is from topic '%s', which user '%s' is denied to read"

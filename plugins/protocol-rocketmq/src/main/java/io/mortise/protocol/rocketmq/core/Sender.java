@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Stores the messages of one connection in call order. Confined to the connection's event loop.
@@ -318,6 +319,9 @@ public final class Sender {
 
         void attempt() {
             Topic topic = services.catalog().find(caller, Operation.WRITE, name);
+            if (Names.groupOf(name) == null) {
+                checkKeys(topic == null ? services.names().stored(name) : topic.name());
+            }
             if (topic == null) {
                 if (waitedForTopic) {
                     throw Catalog.unknown(name);
@@ -347,6 +351,19 @@ public final class Sender {
                 hold(topic, dueMillis);
             } else {
                 append(topic);
+            }
+        }
+
+        private void checkKeys(String topic) {
+            Predicate<byte[]> denied = caller.deniedKeys(Operation.WRITE, topic);
+            if (denied != null
+                    && messages.stream()
+                            .map(MessageMapping::key)
+                            .anyMatch(it -> it != null && denied.test(it))) {
+                throw new RefusedException(
+                        Reason.NOT_AUTHORIZED,
+                        "a rule denies user '%s' to write the message's key to topic '%s'"
+                                .formatted(caller.principal().name(), name));
             }
         }
 

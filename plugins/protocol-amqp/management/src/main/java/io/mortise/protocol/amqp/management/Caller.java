@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.AmqpConnection;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
@@ -94,13 +95,22 @@ record Caller(
 
     /**
      * Refuses a change in an isolated tenant that the caller may not enter. The administrator tag
-     * alone is not enough, because {@code --resource all} includes it.
+     * alone is not enough.
      */
     void requireEntry(TenantId tenant) {
         if (hosts.isClosedTo(principal, host(), tenant)) {
             throw ApiException.notAuthorised(
                     "virtual host '%s' is an isolated tenant; changing it needs the right to read the user '@%s'"
                             .formatted(VirtualHosts.name(tenant), tenant));
+        }
+    }
+
+    /** Refuses a change of a user, or of its rights, if it administers more than the caller. */
+    void requireRankOf(String user, AccessControl access) {
+        if (access.isOutrankedBy(principal, host(), user)) {
+            throw ApiException.notAuthorised(
+                    "user '%s' has a role or administrative rights that the tag does not include"
+                            .formatted(user));
         }
     }
 

@@ -287,6 +287,7 @@ final class ImportPlan {
                 "user",
                 it -> {
                     String name = it.text("name");
+                    caller.requireRankOf(name, inside.access());
                     then("user '" + name + "'", users.change(name, it, withGuest));
                     steps.add(limits(Subject.USER, name, it.object("limits")));
                 });
@@ -306,6 +307,7 @@ final class ImportPlan {
                                         it.text("configure"),
                                         it.text("write"),
                                         it.text("read"));
+                        caller.requireRankOf(permission.user(), inside.access());
                         Permissions.check(tenant, permission);
                         then(what, () -> permissions.put(tenant, permission));
                     });
@@ -317,6 +319,7 @@ final class ImportPlan {
                     () -> {
                         TenantId tenant = host(it).tenant();
                         TopicPermission permission = TopicPermissionRoutes.of(it.text("user"), it);
+                        caller.requireRankOf(it.text("user"), inside.access());
                         TopicPermissions.check(tenant, permission);
                         then(
                                 what,

@@ -7,7 +7,7 @@ import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.security.UserStore;
+import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
@@ -25,12 +25,12 @@ final class LimitRoutes {
 
     private final VirtualHosts hosts;
     private final Limits limits;
-    private final UserStore users;
+    private final AccessControl access;
 
     private LimitRoutes(ManagementContext inside) {
         this.hosts = inside.hosts();
         this.limits = inside.usage().limits();
-        this.users = inside.access().users();
+        this.access = inside.access();
     }
 
     static void add(Routes routes, ManagementContext inside) {
@@ -73,7 +73,7 @@ final class LimitRoutes {
     private Object ofUsers(Call call) {
         call.need(Tag.ADMINISTRATOR);
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (StoredUser user : users.all(TenantId.DEFAULT)) {
+        for (StoredUser user : access.users().all(TenantId.DEFAULT)) {
             if (!call.has("user") || call.variable("user").equals(user.name())) {
                 add(rows, "user", user.name(), limits.of(Subject.USER, user.name()));
             }
@@ -84,9 +84,10 @@ final class LimitRoutes {
     private Object limitUser(Call call) {
         call.need(Tag.ADMINISTRATOR);
         String user = call.variable("user");
-        if (users.find(TenantId.DEFAULT, user) == null) {
+        if (access.users().find(TenantId.DEFAULT, user) == null) {
             throw ApiException.notFound();
         }
+        call.caller().requireRankOf(user, access);
         set(limits, Subject.USER, user, call.variable("name"), value(call));
         return Answer.NO_CONTENT;
     }

@@ -6,7 +6,7 @@ import io.mortise.protocol.amqp.host.TopicPermission;
 import io.mortise.protocol.amqp.host.TopicPermissions;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.security.UserStore;
+import io.mortise.spi.security.AccessControl;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +17,11 @@ import java.util.Map;
 /** The routes for {@code /topic-permissions}. */
 final class TopicPermissionRoutes {
     private final VirtualHosts hosts;
-    private final UserStore users;
+    private final AccessControl access;
 
     private TopicPermissionRoutes(ManagementContext inside) {
         this.hosts = inside.hosts();
-        this.users = inside.access().users();
+        this.access = inside.access();
     }
 
     static void add(Routes routes, ManagementContext inside) {
@@ -72,7 +72,8 @@ final class TopicPermissionRoutes {
 
     private List<Map<String, @Nullable Object>> rows(Call call) {
         call.need(Tag.ADMINISTRATOR);
-        if (call.has("user") && users.find(TenantId.DEFAULT, call.variable("user")) == null) {
+        if (call.has("user")
+                && access.users().find(TenantId.DEFAULT, call.variable("user")) == null) {
             throw ApiException.notFound();
         }
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
@@ -93,7 +94,7 @@ final class TopicPermissionRoutes {
 
     private Object put(Call call) {
         call.need(Tag.ADMINISTRATOR);
-        TenantId tenant = UserRoutes.permitted(call, hosts, users);
+        TenantId tenant = UserRoutes.permitted(call, hosts, access);
         TopicPermission permission = of(call.variable("user"), call.body());
         boolean there = !rows(call).isEmpty();
         hosts.of(tenant).topicPermissions().put(permission).toCompletableFuture().join();
@@ -103,6 +104,7 @@ final class TopicPermissionRoutes {
     private Object delete(Call call) {
         show(call);
         String user = call.variable("user");
+        call.caller().requireRankOf(user, access);
         TopicPermissions permissions = hosts.of(call.changedHost(hosts)).topicPermissions();
         if (call.has("exchange")) {
             permissions.remove(user, call.variable("exchange")).toCompletableFuture().join();

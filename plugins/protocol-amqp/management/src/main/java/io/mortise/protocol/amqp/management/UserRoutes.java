@@ -5,7 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.management.Permissions.Permission;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.security.UserStore;
+import io.mortise.spi.security.AccessControl;
 
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +105,7 @@ final class UserRoutes {
     private Object put(Call call) {
         call.need(Tag.ADMINISTRATOR);
         String name = call.variable("user");
+        call.caller().requireRankOf(name, inside.access());
         boolean there = users.find(name) != null;
         users.put(name, call.body());
         return Answer.put(!there);
@@ -112,6 +113,7 @@ final class UserRoutes {
 
     private Object delete(Call call) {
         call.need(Tag.ADMINISTRATOR);
+        call.caller().requireRankOf(call.variable("user"), inside.access());
         if (!users.remove(call.variable("user"), permissions)) {
             throw ApiException.notFound();
         }
@@ -123,6 +125,7 @@ final class UserRoutes {
         if (!(call.body().all().get("users") instanceof List<?> names)) {
             throw ApiException.badRequest("key_missing: users");
         }
+        names.forEach(name -> call.caller().requireRankOf(String.valueOf(name), inside.access()));
         names.forEach(name -> users.remove(String.valueOf(name), permissions));
         return Answer.NO_CONTENT;
     }
@@ -157,7 +160,7 @@ final class UserRoutes {
 
     private Object permit(Call call) {
         call.need(Tag.ADMINISTRATOR);
-        TenantId tenant = permitted(call, hosts, inside.access().users());
+        TenantId tenant = permitted(call, hosts, inside.access());
         Fields body = call.body();
         Permission permission =
                 new Permission(
@@ -173,13 +176,14 @@ final class UserRoutes {
     /**
      * Returns the virtual host of a permission request. The virtual host and the user must exist.
      */
-    static TenantId permitted(Call call, VirtualHosts hosts, UserStore users) {
+    static TenantId permitted(Call call, VirtualHosts hosts, AccessControl access) {
         TenantId tenant = VirtualHosts.tenant(call.variable("vhost"));
-        boolean user = users.find(TenantId.DEFAULT, call.variable("user")) != null;
+        boolean user = access.users().find(TenantId.DEFAULT, call.variable("user")) != null;
         if (tenant == null || !hosts.exists(tenant) || !user) {
             throw ApiException.badRequest("vhost_or_user_not_found");
         }
         call.caller().requireEntry(tenant);
+        call.caller().requireRankOf(call.variable("user"), access);
         return tenant;
     }
 
@@ -189,6 +193,7 @@ final class UserRoutes {
         if (permissions.find(tenant, call.variable("user")) == null) {
             throw ApiException.notFound();
         }
+        call.caller().requireRankOf(call.variable("user"), inside.access());
         permissions.remove(tenant, call.variable("user"));
         return Answer.NO_CONTENT;
     }

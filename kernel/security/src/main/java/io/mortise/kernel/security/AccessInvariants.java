@@ -7,6 +7,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.Metadata.Decision;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
@@ -50,7 +51,7 @@ final class AccessInvariants {
     static Decision<Void> keepingAdministrator(@Nullable TenantId tenant, Decision<Void> decision) {
         return image -> {
             Change<Void> change = decision.decide(image);
-            if (tenant != null && !change.records().isEmpty()) {
+            if (tenant != null && change.records().stream().anyMatch(AccessInvariants::isRemoval)) {
                 MetadataImage after = Metadata.after(image, change);
                 List<String> before = administrators(image, tenant);
                 if (!before.isEmpty()
@@ -67,6 +68,11 @@ final class AccessInvariants {
             }
             return change;
         };
+    }
+
+    private static boolean isRemoval(MetadataRecord record) {
+        return record instanceof MetadataRecord.RuleRemoved
+                || record instanceof MetadataRecord.UserRemoved;
     }
 
     /** Returns the names that have the role, whether or not they are those of stored users. */

@@ -107,6 +107,9 @@ final class UsersFileEdits {
         if (stored == null) {
             if (before == null || !listed.equals(earlier)) {
                 updatedUsers.add(new UserUpdate(principal, listed, user.groups()));
+            }
+            if (before != null && !listed.equals(earlier)) {
+                // The user returns after a deletion, which has also removed its rules.
                 file.rules().stream()
                         .filter(it -> it.principal().equals(AccessRule.USER + user.name()))
                         .forEach(addedRules::add);

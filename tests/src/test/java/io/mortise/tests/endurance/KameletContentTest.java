@@ -95,7 +95,69 @@ class KameletContentTest {
                 .extracting(it -> it.key() + "=" + it.value())
                 .containsExactly("größe=" + first, "größe=2");
         Await.until("the deletions", () -> folder.toFile().list().length == 1);
+
+        // An upload under the file's final name pauses for several polls.
+        try (var upload = Files.newOutputStream(folder.resolve("slow"))) {
+            upload.write('a');
+            Thread.sleep(2_000);
+            upload.write('b');
+        }
+        assertThat(records(broker, source, 3).getLast().value()).isEqualTo("ab");
         source.delete();
+    }
+
+    @Test
+    void ftpUsesAbsoluteFoldersAndReportsMissingOnes() throws Exception {
+        try (var broker = new PackagedBroker(directory, List.of(route("ftp_source")));
+                var ftp = FileServerSystem.ftp(directory)) {
+            broker.install(HOST);
+            assertAbsoluteFolderIsUsed(broker, ftp, "ftp", "/absolute");
+        }
+    }
+
+    /** The path is the server's name for its folder {@code absolute}, which must not exist. */
+    static void assertAbsoluteFolderIsUsed(
+            PackagedBroker broker, FileServerSystem server, String protocol, String path)
+            throws Exception {
+        Map<String, String> sink = new HashMap<>(server.sinkSettings());
+        sink.putAll(Map.of("connectionHost", "127.0.0.1", "connectionPort", "" + server.port()));
+        sink.putAll(
+                Map.of(
+                        "type",
+                        protocol + "-sink",
+                        "directoryName",
+                        path,
+                        "errors.retry.delay.max.ms",
+                        "500"));
+        Map<String, String> source = new HashMap<>(sink);
+        source.putAll(Map.of("type", protocol + "-source", "topic", "back"));
+        broker.request("POST", "/topics", Map.of("name", "back", "partitions", 1));
+        broker.request(
+                "POST", "/connectors", Map.of("name", "t", "plugin", HOST, "settings", source));
+        for (Instant deadline = deadline();
+                !status(broker)
+                        .path("lastError")
+                        .asText()
+                        .contains("cannot open the folder " + path); ) {
+            assertThat(Instant.now()).as("%s", status(broker)).isBefore(deadline);
+            Thread.sleep(100);
+        }
+        assertThat(server.folder.resolve("absolute")).doesNotExist();
+
+        broker.request("POST", "/topics", Map.of("name", "out", "partitions", 1));
+        broker.produce("out", List.of("invoice"));
+        broker.request(
+                "POST",
+                "/connectors",
+                Map.of("name", "out", "plugin", HOST, "topics", List.of("out"), "settings", sink));
+        for (Instant deadline = deadline(); status(broker).path("written").asInt() == 0; ) {
+            assertThat(Instant.now()).as("%s", status(broker)).isBefore(deadline);
+            Thread.sleep(100);
+        }
+        assertThat(broker.consume("back")).containsExactly("invoice");
+        Await.until(
+                "the deletion",
+                () -> server.folder.resolve("absolute").toFile().list().length == 0);
     }
 
     /** The name has the escapes of printf, so that the JVM's locale does not matter. */

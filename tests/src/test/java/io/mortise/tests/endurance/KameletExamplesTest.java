@@ -55,6 +55,8 @@ class KameletExamplesTest {
             assertHeadersAreNotPassed(broker, sftp, sink);
 
             KameletContentTest.assertFilesAreStoredOrRefused(broker, sftp, files);
+            KameletContentTest.assertAbsoluteFolderIsUsed(
+                    broker, sftp, "sftp", sftp.folder.resolve("absolute").toString());
 
             var large = new Pipeline(broker, files, "large", sftp, sftp.port());
             sftp.write(large.name(), List.of("x".repeat((16 << 20) + 1)));

@@ -14,6 +14,7 @@ import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 
 /**
  * Receives messages from a Kamelet, one at a time. Camel's consumer thread waits in the route until
@@ -80,7 +80,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         }
 
         /** Returns the route's end, and the beans to which consumers report their failures. */
-        Map<String, Object> beans(RandomGenerator random) {
+        Map<String, Object> beans(PluginContext context) {
             Map<String, Object> beans = new HashMap<>();
             bind(beans, "receiver", "org.apache.camel.Processor", it -> receive(it[0]));
             bind(beans, "exceptionHandler", "org.apache.camel.spi.ExceptionHandler", this::report);
@@ -91,7 +91,9 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             if (strategy != null) {
                 beans.put(
                         "fileClaims",
-                        Reflection.implement(strategy, new FileClaims(failure, random)));
+                        Reflection.implement(
+                                strategy,
+                                new FileClaims(failure, context.random(), context.clock())));
             }
             return beans;
         }
@@ -186,7 +188,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         public void start(Map<String, String> positions) throws Exception {
             receiver = new Receiver(context.settings().text(TOPIC));
             route = new CamelRoute(plugin);
-            route.start(kamelet, context.settings(), receiver.beans(context.plugin().random()));
+            route.start(kamelet, context.settings(), receiver.beans(context.plugin()));
         }
 
         @Override

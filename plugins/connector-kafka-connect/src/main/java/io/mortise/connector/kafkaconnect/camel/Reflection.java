@@ -39,14 +39,15 @@ final class Reflection {
     }
 
     /** Like {@link #call}, for a method that never returns null. */
-    static Object get(Object target, String name, Object... arguments) throws Exception {
+    static Object get(Object target, String name, @Nullable Object... arguments) throws Exception {
         return Objects.requireNonNull(call(target, name, arguments), name);
     }
 
     /**
      * Calls the public method that accepts the arguments. A class stands for its static methods.
      */
-    static @Nullable Object call(Object target, String name, Object... arguments) throws Exception {
+    static @Nullable Object call(Object target, String name, @Nullable Object... arguments)
+            throws Exception {
         Class<?> type = target instanceof Class<?> given ? given : target.getClass();
         Method method =
                 Arrays.stream(type.getMethods())
@@ -63,11 +64,14 @@ final class Reflection {
         }
     }
 
-    private static boolean accepts(Method method, Object[] arguments) {
+    private static boolean accepts(Method method, @Nullable Object[] arguments) {
         MethodType boxed = MethodType.methodType(void.class, method.getParameterTypes()).wrap();
         return boxed.parameterCount() == arguments.length
                 && IntStream.range(0, arguments.length)
-                        .allMatch(i -> boxed.parameterType(i).isInstance(arguments[i]));
+                        .allMatch(
+                                i ->
+                                        arguments[i] == null
+                                                || boxed.parameterType(i).isInstance(arguments[i]));
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself

@@ -150,6 +150,8 @@ camel-sftp:
       preferredAuthentications: publickey,password
       maximumReconnectAttempts: 0
       stepwise: false
+      # Camel drops the leading slash of the folder in its URI.
+      configuration.directory: &folder '{{directoryName}}'
       tempPrefix: .
   sftp-source:
     tested: true
@@ -165,8 +167,10 @@ camel-sftp:
       preferredAuthentications: publickey,password
       maximumReconnectAttempts: 0
       stepwise: false
+      configuration.directory: *folder
       streamDownload: true
       processStrategy: '#bean:fileClaims'
+      autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false
       maxMessagesPerPoll: 1000
@@ -189,6 +193,7 @@ camel-ftp:
       ftpClient.controlEncoding: UTF-8
       maximumReconnectAttempts: 0
       stepwise: false
+      configuration.directory: *folder
       tempPrefix: .
   ftp-source:
     tested: true
@@ -201,8 +206,10 @@ camel-ftp:
       ftpClient.controlEncoding: UTF-8
       maximumReconnectAttempts: 0
       stepwise: false
+      configuration.directory: *folder
       # Not streamDownload: Camel would learn of a broken transfer only after the record is stored.
       processStrategy: '#bean:fileClaims'
+      autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false
       maxMessagesPerPoll: 1000

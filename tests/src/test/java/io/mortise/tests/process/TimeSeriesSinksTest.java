@@ -133,18 +133,20 @@ class TimeSeriesSinksTest {
     void influxKeepsTextAndRejectsEachBadValueOnce() throws Exception {
         List<String> values = new ArrayList<>();
         List<String> expected = new ArrayList<>();
+        long at = 1_767_225_600_000L;
         for (String text : TEXTS) {
             int n = values.size();
-            values.add(json(Map.of("at", n, "t", text, "s", text + "\\", "v", n)));
-            expected.add(json(List.of(n * 1_000_000L, text, text + "\\", n)));
+            values.add(json(Map.of("at", at + n, "t", text, "s", text + "\\", "v", n)));
+            expected.add(json(List.of((at + n) * 1_000_000L, text, text + "\\", n)));
         }
         List<String> bad =
                 List.of(
-                        "{\"at\": 1, \"v\": \"warm\"}",
+                        "{\"at\": 1767225600001, \"v\": \"warm\"}",
                         "not JSON",
-                        "{\"at\": 2, \"t\": \"a\\nb\", \"v\": 1}",
-                        "{\"at\": 3, \"t\": \"" + "x".repeat(70_000) + "\", \"v\": 1}",
-                        "{\"at\": 4, \"s\": true}");
+                        "{\"at\": 1767225600002, \"t\": \"a\\nb\", \"v\": 1}",
+                        "{\"at\": 1767225600003, \"t\": \"" + "x".repeat(70_000) + "\", \"v\": 1}",
+                        "{\"at\": 1767225600004, \"s\": true}",
+                        "{\"at\": 1767225600, \"v\": 1}");
         for (int i = 0; i < bad.size(); i++) {
             values.add(2 * i + 1, bad.get(i));
         }
@@ -167,7 +169,7 @@ class TimeSeriesSinksTest {
                 List.of(
                         json(Map.of("at", now, "v", 1)),
                         json(Map.of("at", now, "t", "other", "v", "warm")),
-                        json(Map.of("at", 1, "v", 2)),
+                        json(Map.of("at", 1_000_000_000_000L, "v", 2)),
                         json(Map.of("at", now, "t", "last", "v", 3)));
 
         carry(
@@ -218,6 +220,9 @@ class TimeSeriesSinksTest {
                         "{\"at\": \"\"}",
                         "{\"at\": \"2024-02-31 00:00:00\"}",
                         "{\"at\": 1777629600000}",
+                        "{\"at\": \"1767225605\"}",
+                        "{\"n\": null}",
+                        "{\"d\": \"\"}",
                         "{\"u\": \"zzzzzzzz-zzzz-zzzz-zzzz-zzzzzzzzzzzz\"}",
                         "{\"e\": \"y\"}",
                         "{\"u\": \"y\"}",

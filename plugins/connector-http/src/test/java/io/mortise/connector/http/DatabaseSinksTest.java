@@ -42,6 +42,7 @@ class DatabaseSinksTest {
     private volatile int status = 200;
     private volatile String answer = "";
     private volatile String knownSettings = TOKEN + "\nasync_insert\n";
+    private volatile String description = "";
     private HttpServer server;
 
     @BeforeEach
@@ -64,7 +65,9 @@ class DatabaseSinksTest {
                 String login = exchange.getRequestHeaders().getFirst("Authorization");
                 writes.add(new Request(exchange.getRequestURI().toString(), login, body));
             }
-            byte[] text = (query ? knownSettings : answer).getBytes(UTF_8);
+            byte[] text =
+                    (!query ? answer : body.startsWith("DESCRIBE") ? description : knownSettings)
+                            .getBytes(UTF_8);
             exchange.sendResponseHeaders(query ? 200 : status, text.length == 0 ? -1 : text.length);
             exchange.getResponseBody().write(text);
         }
@@ -195,5 +198,42 @@ class DatabaseSinksTest {
         }
         assertThat(writes).hasSize(1);
         assertThat(writes.getFirst().uri()).contains("insert_deduplicate=0").doesNotContain(TOKEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    UInt8                    | 300              | true
+                    UInt64                   | 1000             | false
+                    Float64                  | null             | true
+                    Float64                  | ""               | true
+                    Float64                  | "-1.5e3"         | false
+                    Nullable(Float64)        | null             | false
+                    Nullable(Decimal(9, 2))  | ""               | true
+                    String                   | null             | true
+                    Array(Float32)           | [1, null]        | true
+                    Array(Nullable(Float32)) | [1, null]        | false
+                    Array(Nullable(Float32)) | null             | true
+                    Map(String, UInt8)       | {"a": 1}         | false
+                    DateTime                 | 1767225          | true
+                    DateTime                 | "1767225600"     | false
+                    DateTime64(3)            | 1767225600       | true
+                    DateTime64(3)            | 1767225600000    | false
+                    DateTime64(3)            | "1767225600.5"   | false
+                    DateTime64(3)            | 1767225600000000 | true
+                    DateTime64(6)            | 1767225600000    | true
+                    """)
+    void clickHouseChecksTheLastColumnOfAWideTable(String type, String value, boolean rejected)
+            throws Exception {
+        description = "other\tUInt8\t\t\n".repeat(1_000) + "v\t" + type + "\t\t\n";
+        try (var harness = harness("clickhouse");
+                SinkRun run = harness.task()) {
+            append(harness, 0, "{\"v\": " + value + "}");
+            run.finish();
+            assertThat(run.rejected()).hasSize(rejected ? 1 : 0);
+            assertThat(writes).hasSize(rejected ? 0 : 1);
+        }
     }
 }

@@ -107,10 +107,7 @@ public final class Webhook implements AutoCloseable {
             throws IOException, DeniedAddressException {
         return new Exchange(
                 signed(id, Map.of(), body).version(HttpClient.Version.HTTP_1_1).build(),
-                head ->
-                        head.statusCode() / 100 == 2
-                                ? new LimitedBody(maxResponseBytes)
-                                : new FirstBytes(MAX_ANSWER_BYTES));
+                wholeBody(maxResponseBytes));
     }
 
     private HttpRequest.Builder signed(String id, Map<String, String> headers, byte[] body) {
@@ -157,13 +154,37 @@ public final class Webhook implements AutoCloseable {
      */
     public HttpResponse<byte[]> post(URI url, byte[] body)
             throws IOException, InterruptedException, DeniedAddressException {
-        HttpRequest request =
-                request(settings)
-                        .uri(url)
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .POST(BodyPublishers.ofByteArray(body))
-                        .build();
-        return new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await();
+        return new Exchange(postRequest(url, body), _ -> new FirstBytes(MAX_ANSWER_BYTES)).await();
+    }
+
+    /**
+     * Like {@link #post(URI, byte[])}, but reads the whole body of a successful response.
+     *
+     * @throws IOException also if that body breaks off or exceeds {@code maxResponseBytes}
+     */
+    public HttpResponse<byte[]> post(URI url, byte[] body, int maxResponseBytes)
+            throws IOException, InterruptedException, DeniedAddressException {
+        HttpResponse<byte[]> response =
+                new Exchange(postRequest(url, body), wholeBody(maxResponseBytes)).await();
+        if (response.body().length > maxResponseBytes) {
+            throw new IOException("the response exceeds " + maxResponseBytes + " bytes");
+        }
+        return response;
+    }
+
+    private HttpRequest postRequest(URI url, byte[] body) {
+        return request(settings)
+                .uri(url)
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(BodyPublishers.ofByteArray(body))
+                .build();
+    }
+
+    private static HttpResponse.BodyHandler<byte[]> wholeBody(int maxBytes) {
+        return head ->
+                head.statusCode() / 100 == 2
+                        ? new LimitedBody(maxBytes)
+                        : new FirstBytes(MAX_ANSWER_BYTES);
     }
 
     private WebhookResponse answer(HttpRequest request)

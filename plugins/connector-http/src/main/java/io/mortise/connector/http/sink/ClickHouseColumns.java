@@ -16,15 +16,22 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the integers, dates and UUIDs that ClickHouse would change without an error. */
+/** Finds the nulls, numbers, times and UUIDs that ClickHouse would change without an error. */
 final class ClickHouseColumns {
     private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern TYPE =
-            Pattern.compile("(?:Array\\(|LowCardinality\\(|Nullable\\()*(\\w+).*");
+            Pattern.compile("(?:Array\\(|LowCardinality\\(|Nullable\\()*(\\w+)(?:\\((\\d))?.*");
+
+    /** The types that can store a null, or that contain such a type. */
+    private static final Pattern NULLABLE =
+            Pattern.compile("\\b(Nullable|Variant|Dynamic|JSON|Object)\\b");
+
+    private static final Pattern NUMBER =
+            Pattern.compile(
+                    "(?i)[-+]?(?:(?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?|inf|infinity|nan)|true|false");
     private static final Pattern INTEGER_TYPE = Pattern.compile("(U?)Int(\\d+)");
 
     /** More than the digits of a 256-bit integer. */
@@ -32,43 +39,90 @@ final class ClickHouseColumns {
 
     private static final Pattern UUID =
             Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
-    private static final Pattern EPOCH = Pattern.compile("\\d{9,19}(\\.\\d+)?");
+    private static final Pattern SECONDS = Pattern.compile("(\\d{9,10})(?:\\.\\d+)?");
+    private static final Pattern MILLISECONDS = Pattern.compile("\\d{13}");
+
+    /** The start of the year 2300, where the range of DateTime64 ends. */
+    private static final long END_SECONDS = 10_413_792_000L;
+
     private static final Pattern TIME =
             Pattern.compile(
                     "(\\d{4})-(\\d\\d)-(\\d\\d)(?:[T"
                         + " ](\\d\\d):(\\d\\d):(\\d\\d)(?:\\.\\d+)?(?:Z|[-+]\\d\\d:?\\d\\d)?)?");
 
-    private record Column(String type, Predicate<String> accepts) {}
+    /** Tests a value that is neither null nor an array. */
+    private interface Check {
+        boolean accepts(JsonToken token, String text);
+    }
+
+    /** A column with its innermost type. The check is null if the server's own is sufficient. */
+    private record Column(String type, boolean array, boolean nullable, @Nullable Check check) {}
 
     private final Map<String, Column> columns = new HashMap<>();
 
-    /** Takes the result of {@code DESCRIBE TABLE} in the format TabSeparated. */
-    ClickHouseColumns(String description) {
+    /**
+     * Takes the result of {@code DESCRIBE TABLE} in the format TabSeparated.
+     *
+     * @param readsSecondsInText false if the server takes digits in text for a calendar date
+     */
+    ClickHouseColumns(String description, boolean readsSecondsInText) {
         for (String line : description.lines().toList()) {
             String[] fields = line.split("\t", -1);
             Matcher type = TYPE.matcher(fields.length > 1 ? fields[1] : "");
-            Predicate<String> accepts = type.matches() ? check(type.group(1)) : null;
-            if (accepts != null) {
-                columns.put(fields[0].translateEscapes(), new Column(type.group(1), accepts));
+            if (type.matches()) {
+                columns.put(
+                        fields[0].translateEscapes(),
+                        new Column(
+                                type.group(1),
+                                fields[1].startsWith("Array("),
+                                NULLABLE.matcher(fields[1]).find(),
+                                check(type, readsSecondsInText)));
             }
         }
     }
 
-    private static @Nullable Predicate<String> check(String type) {
-        Matcher integer = INTEGER_TYPE.matcher(type);
+    private static @Nullable Check check(Matcher type, boolean readsSecondsInText) {
+        Matcher integer = INTEGER_TYPE.matcher(type.group(1));
         if (integer.matches()) {
             int bits = Integer.parseInt(integer.group(2));
             boolean signed = integer.group(1).isEmpty();
-            return it -> it.equals("true") || it.equals("false") || fits(it, signed, bits);
+            return (_, it) -> it.equals("true") || it.equals("false") || fits(it, signed, bits);
         }
-        return switch (type) {
-            case "UUID" -> UUID.asMatchPredicate();
-            case "Date" -> it -> isTime(it, 1970, 2105);
-            case "Date32" -> it -> isTime(it, 1900, 2299);
-            case "DateTime" -> it -> fits(it, false, Integer.SIZE) || isTime(it, 1970, 2105);
-            case "DateTime64" -> it -> EPOCH.matcher(it).matches() || isTime(it, 1900, 2299);
+        return switch (type.group(1)) {
+            case "Float32", "Float64", "BFloat16", "Decimal" ->
+                    (token, it) -> token.isNumeric() || NUMBER.matcher(it).matches();
+            case "Bool" -> (_, it) -> !it.isEmpty();
+            case "UUID" -> (_, it) -> UUID.matcher(it).matches();
+            case "Date" -> (_, it) -> isTime(it, 1970, 2105);
+            case "Date32" -> (_, it) -> isTime(it, 1900, 2299);
+            case "DateTime" ->
+                    (token, it) ->
+                            fits(it, false, Integer.SIZE)
+                                    ? (token.isNumeric() || readsSecondsInText)
+                                            && isPlausible(it, 0)
+                                    : isTime(it, 1970, 2105);
+            case "DateTime64" -> {
+                int precision = type.group(2) == null ? 3 : number(type, 2);
+                yield (token, it) -> isDateTime64(token, it, precision);
+            }
             default -> null;
         };
+    }
+
+    /** The server reads an integer in the column's unit, and other numbers as seconds. */
+    private static boolean isDateTime64(JsonToken token, String text, int precision) {
+        if (token == JsonToken.VALUE_NUMBER_INT
+                || (precision == 3 && MILLISECONDS.matcher(text).matches())) {
+            return fits(text, true, Long.SIZE) && isPlausible(text, precision);
+        }
+        Matcher seconds = SECONDS.matcher(text);
+        return seconds.matches() ? isPlausible(seconds.group(1), 0) : isTime(text, 1900, 2299);
+    }
+
+    /** Tests a 64-bit integer whose last {@code precision} digits are fractions of a second. */
+    private static boolean isPlausible(String ticks, int precision) {
+        long seconds = Long.parseLong(ticks) / Math.powExact(10L, precision);
+        return seconds >= EpochNumbers.MIN_SECONDS && seconds < END_SECONDS;
     }
 
     private static boolean fits(String text, boolean signed, int bits) {
@@ -124,17 +178,37 @@ final class ClickHouseColumns {
                 parser.nextToken();
                 if (column == null) {
                     parser.skipChildren();
+                } else if (parser.hasToken(JsonToken.VALUE_NULL)
+                        && (column.array() || !column.nullable())) {
+                    return "the value of '%s' is null, but its column is not Nullable"
+                            .formatted(name);
                 } else if (!accepts(column, parser)) {
-                    return "the value of '%s' is not a valid %s".formatted(name, column.type());
+                    return "the value of '%s' is not a valid %s%s"
+                            .formatted(name, column.type(), hint(column));
                 }
             }
         }
         return null;
     }
 
+    private static String hint(Column column) {
+        return column.type().startsWith("DateTime")
+                ? ": write ISO 8601 text, or a number in the column's unit that gives a time from"
+                        + " 1973 on"
+                : "";
+    }
+
     private static boolean accepts(Column column, JsonParser parser) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return column.nullable();
+        }
         if (!parser.isExpectedStartArrayToken()) {
-            return parser.hasToken(JsonToken.VALUE_NULL) || column.accepts().test(parser.getText());
+            Check check = column.check();
+            if (check == null) {
+                parser.skipChildren();
+                return true;
+            }
+            return check.accepts(parser.currentToken(), parser.getText());
         }
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (!accepts(column, parser)) {

@@ -55,6 +55,7 @@ final class ClickHouseDestination implements Destination {
             Set.of(60, 81, 192, 193, 194, 195, 291, 497, 516);
 
     private static final int TOO_MANY_PARTS = 252;
+    private static final int MAX_RESULT_BYTES = 16 << 20;
 
     private final TaskContext context;
     private final Settings settings;
@@ -119,7 +120,10 @@ final class ClickHouseDestination implements Destination {
         if (!succeeded(description)) {
             return failedQuery(client, description);
         }
-        var columns = new ClickHouseColumns(new String(description.body(), UTF_8));
+        // A server that is recent enough to know the token also reads digits in text as seconds.
+        var columns =
+                new ClickHouseColumns(
+                        new String(description.body(), UTF_8), known.containsKey(TOKEN));
         for (Row row : rows) {
             String violation = columns.violation(row.bytes());
             if (violation != null) {
@@ -166,6 +170,8 @@ final class ClickHouseDestination implements Destination {
                         "0",
                         "input_format_skip_unknown_fields",
                         ignoreUnknown ? "1" : "0",
+                        "input_format_null_as_default",
+                        "0",
                         "date_time_input_format",
                         "best_effort"));
     }
@@ -209,7 +215,8 @@ final class ClickHouseDestination implements Destination {
     private HttpResponse<byte[]> query(Webhook client, String sql) throws Exception {
         return client.post(
                 DatabaseSink.url(settings, "/", Map.of("wait_end_of_query", "1")),
-                sql.getBytes(UTF_8));
+                sql.getBytes(UTF_8),
+                MAX_RESULT_BYTES);
     }
 
     /** Classifies the failure of a query without rows, which no record can have caused. */

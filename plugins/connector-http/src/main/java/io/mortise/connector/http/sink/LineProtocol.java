@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Converts JSON values to InfluxDB's line protocol. A value that a server would change or drop
@@ -248,13 +249,14 @@ final class LineProtocol {
                 return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(parser.getText()));
             }
             if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
-                return Math.multiplyExact(parser.getLongValue(), nanosPerUnit);
+                return requirePlausible(Math.multiplyExact(parser.getLongValue(), nanosPerUnit));
             }
             var time = new BigDecimal(parser.getText());
             if (time.scale() >= -MAX_TIME_SCALE && time.scale() <= MAX_TIME_SCALE) {
-                return time.multiply(BigDecimal.valueOf(nanosPerUnit))
-                        .toBigInteger()
-                        .longValueExact();
+                return requirePlausible(
+                        time.multiply(BigDecimal.valueOf(nanosPerUnit))
+                                .toBigInteger()
+                                .longValueExact());
             }
         } catch (DateTimeException
                 | InputCoercionException
@@ -263,6 +265,16 @@ final class LineProtocol {
             // Reported below.
         }
         throw invalid(timeField, "is not a time between the years 1678 and 2262");
+    }
+
+    private long requirePlausible(long nanos) throws RecordMappingException {
+        if (TimeUnit.NANOSECONDS.toSeconds(nanos) < EpochNumbers.MIN_SECONDS) {
+            throw invalid(
+                    timeField,
+                    "is a number that gives a time before 1973: set timestamp.unit, or write the"
+                            + " time as text");
+        }
+        return nanos;
     }
 
     private void appendValue(StringBuilder line, String name, JsonParser parser)

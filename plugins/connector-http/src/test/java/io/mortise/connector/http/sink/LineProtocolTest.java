@@ -54,8 +54,8 @@ class LineProtocolTest {
                     tags=z,e,a_b | {"z": 1, "e": "", "a": {"b": "x y"}, "v": 1} | m,a_b=x\\ y,z=1 v=1 5000007
                     fields=v | {"v": 1, "time": 2, "": 3} | m v=1 5000007
                     integer.fields=a,b | {"a": 3.0, "b": 9007199254740993} | m a=3i,b=9007199254740993i 5000007
-                    timestamp.field=time | {"time": 12, "v": 1} | m v=1 12000000
-                    timestamp.field=t timestamp.unit=s | {"t": 1.000000001, "v": 1} | m v=1 1000000001
+                    timestamp.field=time | {"time": 1767225600012, "v": 1} | m v=1 1767225600012000000
+                    timestamp.field=t timestamp.unit=s | {"t": 1767225600.000000001, "v": 1} | m v=1 1767225600000000001
                     timestamp.field=t | {"t": "1970-01-01T01:00:01.5+01:00", "v": 1} | m v=1 1500000000
                     """)
     void encodes(String settings, String value, String line) throws Exception {
@@ -85,6 +85,8 @@ class LineProtocolTest {
                     timestamp.field=t | {"v": 1} | is missing
                     timestamp.field=t | {"t": 1e-999999999, "v": 1} | not a time
                     timestamp.field=t | {"t": 1800000000000000, "v": 1} | not a time
+                    timestamp.field=t | {"t": 1767225600, "v": 1} | before 1973
+                    timestamp.field=t | {"t": 1767225600.5, "v": 1} | before 1973
                     timestamp.field=t | {"t": "today", "v": 1} | not a time
                     """)
     void rejects(String settings, String value, String reason) {

@@ -13,6 +13,7 @@ import io.mortise.connector.jdbc.database.Database;
 import io.mortise.drivers.Drivers;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -257,6 +259,98 @@ class SourceTest {
             late.commit();
             bring(run, 2);
             assertThat(texts(harness)).containsExactly("1={\"id\":1}", "2={\"id\":2}");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aColumnThatIsAddedWhileItRunsIsRead(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY)",
+                "INSERT INTO " + table + " VALUES (1)");
+        try (SourceHarness harness = harness(database);
+                SourceRun run = harness.task()) {
+            bring(run, 1);
+            database.execute(
+                    "ALTER TABLE " + table + " ADD discount int",
+                    "INSERT INTO " + table + " VALUES (2, 30)");
+            bring(run, 2);
+            assertThat(texts(harness))
+                    .containsExactly("1={\"id\":1}", "2={\"id\":2,\"discount\":30}");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PRIMARY KEY", ""})
+    void rowsThatShareANumberAreAllRead(String key) throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute(
+                "CREATE TABLE " + table + " (id int " + key + ", invoice int NOT NULL)",
+                "INSERT INTO " + table + " SELECT n, n / 3 FROM generate_series(0, 29) n");
+        try (SourceHarness harness =
+                harness(database, "incrementing.column.name=invoice", "batch.max.rows=4")) {
+            while (harness.records().size() < 30) {
+                try (SourceRun run = harness.task()) {
+                    run.start();
+                    List<SourceRecord> batch = run.poll();
+                    assertThat(batch).isNotEmpty();
+                    run.commit(batch);
+                }
+            }
+            assertThat(texts(harness)).hasSize(30).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aPositionWithoutTheKeyResumesAfterItsNumber() throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, invoice int NOT NULL)",
+                "INSERT INTO " + table + " VALUES (1, 7), (2, 7), (3, 8)");
+        try (SourceHarness harness = harness(database, "incrementing.column.name=invoice");
+                SourceRun run = harness.task()) {
+            var stored = new SourcePosition(table, "{\"invoice\":\"7\"}");
+            run.commit(List.of(new SourceRecord(table, -1, -1, null, null, List.of(), stored)));
+            bring(run, 2);
+            assertThat(texts(harness)).containsExactly("null=null", "3={\"id\":3,\"invoice\":8}");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOldTransactionOfPostgreSqlLosesNoRow(boolean ofQuery) throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, at timestamptz DEFAULT now())");
+        String delay = "timestamp.delay.interval.ms=1";
+        try (Connection slow = database.connect();
+                Statement statement = slow.createStatement();
+                SourceHarness harness =
+                        ofQuery
+                                ? harness(
+                                        database,
+                                        delay,
+                                        "query=SELECT * FROM " + table,
+                                        "incrementing.column.name=id",
+                                        "topic=rows")
+                                : harness(
+                                        database,
+                                        delay,
+                                        "mode=timestamp",
+                                        "timestamp.column.name=at");
+                SourceRun run = harness.task()) {
+            slow.setAutoCommit(false);
+            statement.execute("SELECT 1");
+            database.execute("INSERT INTO " + table + " VALUES (2)");
+            run.start();
+            for (int i = 0; i < 10; i++) {
+                assertThat(run.poll()).isEmpty();
+            }
+            statement.execute("INSERT INTO " + table + " VALUES (1)");
+            slow.commit();
+            bring(run, 2);
+            assertThat(harness.records()).map(it -> text(it.key())).containsExactly("1", "2");
         }
     }
 

@@ -270,12 +270,15 @@ public abstract class Dialect {
     }
 
     /**
-     * Starts to watch the transactions that are currently writing to a table.
+     * Starts to watch the open transactions that may still add rows behind those that are visible
+     * now.
      *
      * @param from a quoted table, or a query in parentheses
+     * @param byTime true if the rows are ordered by a time
      * @param count counts the rows that are waiting to be read
      * @return a query that returns true while one of these transactions is still open
      */
     public abstract Query<Boolean> watchWriters(
-            Connection connection, String from, Query<Long> count) throws SQLException;
+            Connection connection, String from, boolean byTime, Query<Long> count)
+            throws SQLException;
 }

@@ -404,7 +404,8 @@ final class MySql extends Dialect {
 
     /** Looks for uncommitted rows, because listing transactions needs the PROCESS privilege. */
     @Override
-    public Query<Boolean> watchWriters(Connection connection, String from, Query<Long> count) {
+    public Query<Boolean> watchWriters(
+            Connection connection, String from, boolean byTime, Query<Long> count) {
         return () -> {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
             long written = count.run();

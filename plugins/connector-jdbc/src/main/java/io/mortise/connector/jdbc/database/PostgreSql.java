@@ -71,6 +71,20 @@ final class PostgreSql extends Dialect {
                 + " 'RowExclusiveLock' AND database = (SELECT oid FROM pg_database WHERE datname ="
                 + " current_database())";
 
+    /** The other transactions of clients in this database, including the prepared ones. */
+    private static final String TRANSACTIONS =
+            """
+            SELECT virtualtransaction FROM pg_locks l WHERE CASE WHEN pid IS NULL
+            THEN database = (SELECT oid FROM pg_database WHERE datname = current_database())
+            ELSE locktype = 'virtualxid' AND pid <> pg_backend_pid() AND NOT EXISTS (
+            SELECT FROM pg_stat_activity a WHERE a.pid = l.pid
+            AND (a.datname IS DISTINCT FROM current_database() OR a.usesysid IS NULL)) END\
+            """;
+
+    private static final String PLAIN_TABLE =
+            "SELECT relname FROM pg_class WHERE oid = to_regclass(?) AND relkind = 'r' AND NOT"
+                    + " relhassubclass";
+
     private static final String TABLES =
             "SELECT relname FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND"
                     + " pg_table_is_visible(oid) AND relnamespace NOT IN"
@@ -438,24 +452,38 @@ final class PostgreSql extends Dialect {
                 + " current_setting('log_timezone')";
     }
 
+    /**
+     * Watches all transactions unless a plain table is read by a number. {@code now()} is the start
+     * of a transaction, which may write much later, and writers lock neither a view nor a query.
+     */
     @Override
-    public Query<Boolean> watchWriters(Connection connection, String from, Query<Long> count)
+    public Query<Boolean> watchWriters(
+            Connection connection, String from, boolean byTime, Query<Long> count)
             throws SQLException {
-        Set<String> open = from.startsWith("(") ? Set.of() : writers(connection, from);
-        return () -> !open.isEmpty() && !Collections.disjoint(open, writers(connection, from));
+        Query<Set<String>> transactions =
+                byTime
+                                || from.startsWith("(")
+                                || firstColumn(connection, PLAIN_TABLE, from).isEmpty()
+                        ? () -> firstColumn(connection, TRANSACTIONS)
+                        : () -> firstColumn(connection, WRITERS, from);
+        Set<String> open = transactions.run();
+        return () -> !open.isEmpty() && !Collections.disjoint(open, transactions.run());
     }
 
-    private static Set<String> writers(Connection connection, String table) throws SQLException {
-        Set<String> transactions = new HashSet<>();
-        try (PreparedStatement select = connection.prepareStatement(WRITERS)) {
-            select.setString(1, table);
+    private static Set<String> firstColumn(Connection connection, String sql, String... parameters)
+            throws SQLException {
+        Set<String> values = new HashSet<>();
+        try (PreparedStatement select = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                select.setString(i + 1, parameters[i]);
+            }
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    transactions.add(rows.getString(1));
+                    values.add(rows.getString(1));
                 }
             }
         }
-        return transactions;
+        return values;
     }
 
     @Override

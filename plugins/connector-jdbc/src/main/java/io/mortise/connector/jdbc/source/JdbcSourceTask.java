@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,10 @@ public final class JdbcSourceTask implements SourceTask {
     private final Drivers drivers;
     private final TaskContext context;
     private final SourceSettings settings;
-    private Map<String, String> positions = Map.of();
+
+    /** The positions at which new readers begin, by table. */
+    private Map<String, String> positions = new HashMap<>();
+
     private @Nullable Open open;
 
     /** The readers that may have rows. A reader that finds none moves to {@link #idle}. */
@@ -61,7 +65,7 @@ public final class JdbcSourceTask implements SourceTask {
     @Override
     public void start(Map<String, String> committed) throws RetriableException {
         stop();
-        positions = Map.copyOf(committed);
+        positions = new HashMap<>(committed);
         Database database = connect();
         var opened = new Open(database, new TableSearch(database, settings));
         open = opened;
@@ -126,6 +130,12 @@ public final class JdbcSourceTask implements SourceTask {
                 if (!records.isEmpty()) {
                     ready.add(reader); // the other tables are read first
                     return records;
+                }
+                if (reader.isOutdated()) {
+                    positions.put(reader.name(), reader.position());
+                    known.remove(reader.name());
+                    findTables(now.search);
+                    return List.of();
                 }
                 idle.add(reader);
                 lookAgainNanos = now() + TimeUnit.MILLISECONDS.toNanos(settings.pollMillis());

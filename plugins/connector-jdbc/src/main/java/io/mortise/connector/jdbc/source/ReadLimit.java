@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The greatest value of the ordering column up to which a source may read without passing a row
  * that appears later. A value becomes the limit when it is not in the future, the configured delay
- * has passed since it was first seen, and the transactions that were writing then have ended.
+ * has passed since it was first seen, and the transactions that could then still add earlier rows
+ * have ended.
  */
 final class ReadLimit {
     private static final Logger LOG = LoggerFactory.getLogger(ReadLimit.class);
@@ -75,7 +76,11 @@ final class ReadLimit {
                         new Candidate(
                                 value,
                                 nowNanos,
-                                dialect.watchWriters(connection, from, () -> countUpTo(value)));
+                                dialect.watchWriters(
+                                        connection,
+                                        from,
+                                        settings.byTime(),
+                                        () -> countUpTo(value)));
             }
         }
         connection.commit();

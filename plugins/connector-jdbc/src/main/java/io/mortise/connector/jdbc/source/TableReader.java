@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reads a table or query ordered by a modification time, an incrementing number or the primary key,
- * which also breaks ties between equal times. The position consists of the values of the ordering
- * columns in the last row read.
+ * which also breaks ties. The position consists of the values of the ordering columns in the last
+ * row read. Without a key, rows can share a position, and a batch never ends between such rows.
  *
  * <p>Transactions may commit in a different order than they began, so rows are read only up to a
  * {@link ReadLimit}.
@@ -51,9 +51,15 @@ final class TableReader {
     private final List<Column> key;
     private final RowJson json;
     private final ReadLimit limit;
+    private final Dialect.Query<List<Column>> currentColumns;
+    private boolean outdated;
+
+    /** A row with the values of its {@link #order} columns. */
+    private record Row(List<String> place, byte @Nullable [] key, byte[] value) {}
 
     /**
-     * The values of the {@link #order} columns in the last row read; empty before the first row.
+     * The values of the {@link #order} columns in the last row read; empty before the first row. A
+     * stored position may lack the columns that break ties.
      */
     private List<String> position = List.of();
 
@@ -61,7 +67,8 @@ final class TableReader {
      * Creates a reader.
      *
      * @param from the table or subquery for the FROM clause
-     * @param order the ordering columns, which together must be unique
+     * @param currentColumns looks the columns up again
+     * @param order the columns of the mode, and then those that break ties
      * @param key the columns that form the record key
      */
     TableReader(
@@ -70,6 +77,7 @@ final class TableReader {
             String name,
             String from,
             List<Column> columns,
+            Dialect.Query<List<Column>> currentColumns,
             List<Column> order,
             List<Column> key) {
         this.database = database;
@@ -78,6 +86,7 @@ final class TableReader {
         this.name = name;
         this.from = from;
         this.columns = List.copyOf(columns);
+        this.currentColumns = currentColumns;
         this.order = List.copyOf(order);
         this.key = List.copyOf(key);
         this.json = new RowJson(dialect, columns);
@@ -86,6 +95,16 @@ final class TableReader {
 
     String name() {
         return name;
+    }
+
+    /** Returns true if the columns have changed, so that a new reader must continue. */
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    /** Returns the position in the form of {@link #moveTo}. */
+    String position() {
+        return text(position);
     }
 
     /** Resumes after the position that an earlier task committed. */
@@ -101,11 +120,13 @@ final class TableReader {
         List<String> values = new ArrayList<>();
         for (Column column : order) {
             String value = stored.get(column.name());
-            if (value != null) {
-                values.add(value);
+            if (value == null) {
+                break;
             }
+            values.add(value);
         }
-        if (!stored.isEmpty() && values.size() != order.size()) {
+        int required = settings.byNumber() ? (settings.byTime() ? 2 : 1) : order.size();
+        if (!stored.isEmpty() && values.size() < required) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "the position of "
@@ -123,7 +144,8 @@ final class TableReader {
     }
 
     /**
-     * Reads the next rows, or returns an empty list if none are available.
+     * Reads the next rows, or returns an empty list if none are available or the reader has become
+     * {@link #isOutdated outdated}.
      *
      * @param now the monotonic time in nanoseconds
      */
@@ -133,7 +155,7 @@ final class TableReader {
         if (waits && released == null) {
             return List.of();
         }
-        List<SourceRecord> records = new ArrayList<>();
+        List<Row> batch = new ArrayList<>();
         try (PreparedStatement select = database.connection().prepareStatement(sql(waits))) {
             select.setFetchSize(dialect.fetchSize());
             int mark = bindPosition(select);
@@ -142,17 +164,64 @@ final class TableReader {
             }
             long bytes = 0;
             try (ResultSet rows = select.executeQuery()) {
-                while (bytes < MAX_BYTES && rows.next()) {
-                    SourceRecord record = record(rows);
-                    byte[] value = record.value();
-                    bytes += value == null ? 0 : value.length;
-                    records.add(record);
+                while (rows.next()) {
+                    List<String> place = place(rows);
+                    if (bytes >= MAX_BYTES || batch.size() == settings.batchRows()) {
+                        removeTiesWith(place, batch);
+                        break;
+                    }
+                    var row = new Row(place, key(rows), json.row(rows));
+                    bytes += row.value.length;
+                    batch.add(row);
                 }
             }
         }
         database.connection().commit();
-        if (settings.bulk() && records.isEmpty()) {
-            position = List.of(); // all rows were read; the next poll starts from the beginning
+        if (batch.isEmpty()) {
+            if (settings.bulk()) {
+                position = List.of(); // all rows were read; the next poll starts from the beginning
+            }
+            return List.of();
+        }
+        // Checked after the read, because a column may be added at any time before it.
+        outdated = !currentColumns.run().equals(columns);
+        return outdated ? List.of() : records(batch);
+    }
+
+    /** Leaves the last rows of a batch to the next one, whose first row shares their place. */
+    private void removeTiesWith(List<String> place, List<Row> batch) {
+        while (!batch.isEmpty() && batch.getLast().place.equals(place)) {
+            batch.removeLast();
+        }
+        if (batch.isEmpty()) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "more rows of "
+                            + name
+                            + " have the values "
+                            + text(place)
+                            + " than fit into a batch; raise batch.max.rows, or read by a unique"
+                            + " column");
+        }
+    }
+
+    /** Only the last of the rows that share a place moves the position there. */
+    private List<SourceRecord> records(List<Row> batch) {
+        List<SourceRecord> records = new ArrayList<>(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            Row row = batch.get(i);
+            if (i + 1 == batch.size() || !batch.get(i + 1).place.equals(row.place)) {
+                position = row.place;
+            }
+            records.add(
+                    new SourceRecord(
+                            settings.topicFor(name),
+                            -1,
+                            -1,
+                            row.key,
+                            row.value,
+                            json.headers(),
+                            new SourcePosition(name, position())));
         }
         return records;
     }
@@ -180,7 +249,8 @@ final class TableReader {
                         .map(column -> dialect.quoted(column.name()))
                         .collect(Collectors.joining(", "))
                 + " LIMIT "
-                + settings.batchRows();
+                + (settings.batchRows()
+                        + 1L); // The extra row shows whether the batch ends in a tie.
     }
 
     /**
@@ -190,7 +260,7 @@ final class TableReader {
     private String afterPositionCondition() {
         List<String> parts = new ArrayList<>();
         StringBuilder equal = new StringBuilder();
-        for (Column column : order) {
+        for (Column column : order.subList(0, position.size())) {
             String quoted = dialect.quoted(column.name());
             parts.add(equal + quoted + " > ?");
             equal.append(quoted).append(" = ? AND ");
@@ -208,8 +278,8 @@ final class TableReader {
         return mark;
     }
 
-    private SourceRecord record(ResultSet row) throws SQLException {
-        Map<String, String> at = new LinkedHashMap<>();
+    private List<String> place(ResultSet row) throws SQLException {
+        List<String> values = new ArrayList<>(order.size());
         for (Column column : order) {
             String text = json.text(row, column);
             if (text == null) {
@@ -221,18 +291,18 @@ final class TableReader {
                                 + column.name()
                                 + ", by which rows are ordered; make the column NOT NULL");
             }
-            at.put(column.name(), text);
+            values.add(text);
         }
-        position = List.copyOf(at.values());
+        return values;
+    }
+
+    private String text(List<String> place) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (int i = 0; i < place.size(); i++) {
+            values.put(order.get(i).name(), place.get(i));
+        }
         try {
-            return new SourceRecord(
-                    settings.topicFor(name),
-                    -1,
-                    -1,
-                    key(row),
-                    json.row(row),
-                    json.headers(),
-                    new SourcePosition(name, JSON.writeValueAsString(at)));
+            return JSON.writeValueAsString(values);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // a map of strings is always serializable
         }

@@ -91,7 +91,12 @@ final class TableSearch {
             order.add(column(table.name(), table.column(time), time));
         }
         if (settings.byNumber()) {
-            order.add(number(table, key));
+            Column number = number(table, key);
+            order.add(number);
+            if (!table.isUnique(List.of(number.name()))
+                    && key.stream().noneMatch(Column::nullable)) {
+                key.stream().filter(column -> !order.contains(column)).forEach(order::add);
+            }
         } else {
             key.stream().filter(column -> !order.contains(column)).forEach(order::add);
             if (key.isEmpty()) {
@@ -107,6 +112,10 @@ final class TableSearch {
                 table.name(),
                 database.dialect().quotedTable(table.name()),
                 table.columns(),
+                () -> {
+                    Table current = database.describe(table.name());
+                    return current == null ? List.of() : current.columns();
+                },
                 order,
                 key);
     }
@@ -145,7 +154,15 @@ final class TableSearch {
         }
         Column number = ofQuery(columns, settings.numberColumn());
         order.add(number);
-        return new TableReader(database, settings, QUERY, from, columns, order, List.of(number));
+        return new TableReader(
+                database,
+                settings,
+                QUERY,
+                from,
+                columns,
+                () -> database.describeQuery(from),
+                order,
+                List.of(number));
     }
 
     private static Column ofQuery(List<Column> columns, String name) {

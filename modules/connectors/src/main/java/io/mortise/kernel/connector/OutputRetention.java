@@ -5,10 +5,32 @@ package io.mortise.kernel.connector;
 import io.mortise.spi.broker.Topic;
 
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
-/** Detects records that retention will delete at once, because they carry an old timestamp. */
+/**
+ * Chooses the retention of a processor's new output, and detects records that retention will delete
+ * at once, because they carry an old timestamp.
+ */
 final class OutputRetention {
     private OutputRetention() {}
+
+    /** Returns the configs that keep a result for as long as any of the inputs keeps a record. */
+    static Map<String, String> covering(List<Topic> inputs) {
+        Map<String, String> configs = new HashMap<>();
+        for (String limit : List.of("retention.ms", "retention.bytes")) {
+            inputs.stream()
+                    .map(
+                            it ->
+                                    it.config("cleanup.policy").contains("delete")
+                                            ? Long.parseLong(it.config(limit))
+                                            : -1)
+                    .max(Long::compareUnsigned) // -1 means no limit
+                    .ifPresent(it -> configs.put(limit, Long.toString(it)));
+        }
+        return configs;
+    }
 
     /** Returns a warning if a processor's result has expired, or else an empty string. */
     static String ofResult(Topic topic, long timestampMillis, long nowMillis) {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Commits a processor task's records, state and input positions atomically. Confined to the task's
@@ -118,11 +119,16 @@ final class ProcessorCommit implements AutoCloseable {
         topics.lookAgain();
         for (String name : outputs) {
             try {
-                topics.topic(name);
+                topics.topic(name, _ -> OutputRetention.covering(inputs()));
             } catch (UnroutableRecordException e) {
                 throw new RefusedException(Reason.NOT_READY, unwritable(name, e));
             }
         }
+    }
+
+    private List<Topic> inputs() {
+        SinkTopics inputs = group.sinkTopics();
+        return inputs.names().stream().flatMap(it -> Stream.ofNullable(inputs.find(it))).toList();
     }
 
     private void placeAll(List<SourceRecord> records) {

@@ -203,11 +203,7 @@ final class SourceTopics {
     }
 
     /** Returns a topic that may be written to, and creates it if it is missing. */
-    Topic topic(String name) throws UnroutableRecordException, InterruptedException {
-        return topic(name, NO_ORIGINS);
-    }
-
-    private <E extends Exception> Topic topic(String name, Origins<E> origins)
+    <E extends Exception> Topic topic(String name, Origins<E> origins)
             throws UnroutableRecordException, InterruptedException, E {
         if (!isAllowed(allowed, name)) {
             throw new UnroutableRecordException(

@@ -152,6 +152,21 @@ class ProcessorRuntimeTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, -1, -1",
+        "retention.ms, 9000000000, 9000000000",
+        "retention.ms, 1000, 604800000",
+        "cleanup.policy, compact, -1"
+    })
+    void aNewOutputAdoptsALongerRetentionOfItsInputs(String config, String value, String adopted) {
+        node.topic("ledger", 1, Map.of(config, value));
+        node.append("in", 0, "1");
+        node.connector("p", List.of("in", "ledger"), Map.of("to", "results"));
+        awaitPosition("in-0", 1);
+        assertThat(node.partition("results", 0).topic().config("retention.ms")).isEqualTo(adopted);
+    }
+
     @Test
     void theLagOfAPartitionIsKnownOnceItsBacklogIsReceived() {
         List<List<Integer>> known = new CopyOnWriteArrayList<>();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -69,6 +71,9 @@ final class KafkaSourceTask implements SourceTask {
 
     /** The unreported positions that no record carries: of new partitions and skipped records. */
     private final List<SourcePosition> found = new ArrayList<>();
+
+    /** The unreported gaps that were passed. */
+    private final List<Skipped> gaps = new ArrayList<>();
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private long looked;
@@ -273,18 +278,70 @@ final class KafkaSourceTask implements SourceTask {
         } catch (LogTruncationException truncated) {
             truncated.partitions().forEach(it -> rewind(it, truncated.divergentOffsets().get(it)));
             looked -= LOOK_NANOS; // the topic may also have been created again
-        } catch (OffsetOutOfRangeException deleted) {
-            LOG.warn(
-                    "Connector {}: unread records were deleted in the remote cluster "
-                            + "at {}; resuming from the oldest available offset",
-                    context.connector(),
-                    deleted.offsetOutOfRangePartitions());
-            deleted.partitions().forEach(next::remove);
-            looked -= LOOK_NANOS; // the next poll looks up their start offsets and topic ids
+        } catch (OffsetOutOfRangeException outside) {
+            if (records.isEmpty() && found.isEmpty()) { // Otherwise the next poll fails again.
+                restart(outside.offsetOutOfRangePartitions());
+            }
         } catch (Exception e) {
             throw Cluster.explain(e);
         }
         return records;
+    }
+
+    /**
+     * Has the next poll resume partitions at their start, because their logs lack the offsets.
+     *
+     * @throws RefusedException if unread records were deleted, and errors are not tolerated
+     */
+    private void restart(Map<TopicPartition, Long> offsets) throws Exception {
+        Map<String, String> ids;
+        Map<TopicPartition, Long> starts;
+        try {
+            ids = topicIds();
+            starts = consumer.beginningOffsets(offsets.keySet());
+        } catch (Exception e) {
+            throw Cluster.explain(e);
+        }
+        offsets.forEach(
+                (partition, offset) -> {
+                    long start = starts.get(partition);
+                    if (offset < start
+                            && next.get(partition).isOf(ids.getOrDefault(partition.topic(), ""))) {
+                        passGap(partition, offset, start);
+                    } else {
+                        LOG.warn(
+                                "Connector {}: the remote partition {} no longer has offset {};"
+                                        + " resuming from its start",
+                                context.connector(),
+                                partition,
+                                offset);
+                    }
+                });
+        offsets.keySet().forEach(next::remove);
+        looked -= LOOK_NANOS; // the next poll looks up their start offsets and topic ids
+    }
+
+    private void passGap(TopicPartition partition, long from, long start) {
+        String gap =
+                "offsets %d to %d of %s were deleted in the remote cluster before they were read"
+                        .formatted(from, start - 1, partition);
+        if (!settings.text("errors.tolerance").equals("all")) {
+            throw new RefusedException(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    "%s. To continue without them, pause the connector, run 'mortise connector positions %s --set %s=%d', and resume it; or set errors.tolerance to all"
+                            .formatted(gap, context.connector(), partition, start));
+        }
+        LOG.warn("Connector {}: {}", context.connector(), gap);
+        var notice =
+                new SourceRecord(localName(partition.topic()), -1, -1, null, null, List.of(), null);
+        gaps.add(new Skipped(notice, false, gap));
+    }
+
+    @Override
+    public List<Skipped> skipped() {
+        List<Skipped> all = List.copyOf(gaps);
+        gaps.clear();
+        return all;
     }
 
     /** The consumer has moved past the gathered records, also if a later poll has failed. */
@@ -296,7 +353,7 @@ final class KafkaSourceTask implements SourceTask {
             fetchLimit.polled(context.plugin().clock().nanoTime() - began);
         } finally {
             ConsumerRecords<byte[], byte[]> polled = polls.result();
-            polled.partitions().forEach(it -> select(it, polled.records(it), records));
+            polled.nextOffsets().forEach((it, end) -> select(it, polled.records(it), end, records));
         }
     }
 
@@ -326,19 +383,30 @@ final class KafkaSourceTask implements SourceTask {
         return all;
     }
 
-    /** Adds the records of one partition that are neither too old nor this bridge's own. */
+    /**
+     * Adds the records of one partition that are neither too old nor this bridge's own.
+     *
+     * @param end the consumer's position, which is also past transaction markers and aborted
+     *     records. It is stored, so that their deletion is not taken for a gap
+     */
     private void select(
             TopicPartition from,
             List<ConsumerRecord<byte[], byte[]>> polled,
+            OffsetAndMetadata end,
             List<SourceRecord> selected) {
         long oldest = context.plugin().clock().wallMillis() - maxAgeMillis;
         int expired = 0;
-        SourcePosition unreported = null;
+        Position last = next.get(from).movedTo(end.offset(), end.leaderEpoch());
+        SourcePosition unreported = polled.isEmpty() ? move(from, last) : null;
         for (ConsumerRecord<byte[], byte[]> record : polled) {
             List<Header> headers = new ArrayList<>();
             record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
             unreported =
-                    move(from, next.get(from).movedTo(record.offset() + 1, record.leaderEpoch()));
+                    move(
+                            from,
+                            record.offset() == polled.getLast().offset()
+                                    ? last
+                                    : last.movedTo(record.offset() + 1, record.leaderEpoch()));
             if (bridge.hasForwarded(headers)) {
                 continue;
             }

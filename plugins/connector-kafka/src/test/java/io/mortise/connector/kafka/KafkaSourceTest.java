@@ -3,6 +3,7 @@
 package io.mortise.connector.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,13 +15,17 @@ import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +111,56 @@ class KafkaSourceTest extends SourceConnectorTck {
             assertThat(harness.records())
                     .extracting(it -> new String(it.value(), UTF_8))
                     .containsExactly("a", "b", "c", "d", "e");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void passesDeletedRecordsOnlyIfItToleratesErrors(String tolerance) throws Exception {
+        var partition = new TopicPartition("gap_" + tolerance, 0);
+        String topic = partition.topic();
+        var settings =
+                Map.of(
+                        "bootstrap.servers",
+                        kafka.bootstrap(),
+                        "source.topics",
+                        topic,
+                        "errors.tolerance",
+                        tolerance);
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", topic);
+        try (var harness = new SourceHarness(new KafkaSource(), topic, settings);
+                var run = harness.task();
+                Admin admin = Admin.create(config);
+                var own =
+                        new KafkaProducer<>(
+                                config, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+            own.initTransactions();
+            own.beginTransaction();
+            own.send(new ProducerRecord<>(topic, "read"));
+            own.commitTransaction();
+            // The position passes the commit marker, whose deletion is no gap.
+            run.bring(
+                    _ ->
+                            harness.positions()
+                                    .getOrDefault(partition.toString(), "")
+                                    .startsWith("2 "));
+            run.stop();
+            for (String value : List.of("deleted", "deleted", "kept")) {
+                producer.send(new ProducerRecord<>(topic, value)).get();
+            }
+            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(4))).all().get();
+
+            if (tolerance.equals("none")) {
+                assertThatThrownBy(() -> run.bring(records -> records.size() == 2))
+                        .hasMessageContainingAll(
+                                "offsets 2 to 3 of " + partition, partition + "=4");
+                assertThat(harness.records()).hasSize(1);
+            } else {
+                run.bring(records -> records.size() == 2);
+                assertThat(harness.records().getLast().value()).asString(UTF_8).isEqualTo("kept");
+            }
         }
     }
 

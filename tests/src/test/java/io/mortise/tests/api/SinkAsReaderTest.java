@@ -8,11 +8,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 
+import io.mortise.spi.TenantId;
+import io.mortise.spi.testing.Await;
+
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** A sink is one of its topic's readers, whether it runs or not. */
 @Timeout(120)
@@ -52,6 +61,46 @@ class SinkAsReaderTest {
                                     .asText())
                     .contains("connector 'export' (5 pending)");
         }
+    }
+
+    @Test
+    void theDefaultRetentionWaitsForAPausedSink(@TempDir Path data) throws Exception {
+        try (var api = new LiveApi("logs: {retentionCheckSeconds: 1}\n", data, "connector-copy");
+                var producer =
+                        new KafkaProducer<>(
+                                Map.of(
+                                        "bootstrap.servers",
+                                        "127.0.0.1:" + api.broker().port("kafka")),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+            api.post("/topics", "{'name': 'orders', 'partitions': 1}");
+            api.post("/topics", "{'name': 'unread', 'partitions': 1}");
+            api.post(
+                    "/connectors",
+                    "{'name': 'export', 'plugin': 'connector-copy', 'topics': ['orders'],"
+                            + " 'settings': {'output.topic': 'copies'}}");
+            api.post("/connectors/export/pause", "");
+            long expired = System.currentTimeMillis() - TimeUnit.DAYS.toMillis(8);
+            for (String topic : List.of("orders", "unread")) {
+                producer.send(new ProducerRecord<>(topic, 0, expired, "key", "old")).get();
+            }
+
+            Await.until("the retention", () -> startOffset(api, "unread") == 1);
+            assertThat(startOffset(api, "orders")).isZero();
+
+            api.post("/connectors/export/resume", "");
+            api.await("/connectors/export", it -> it.at("/status/written").asInt() == 1);
+            Await.until("the end of the hold", () -> startOffset(api, "orders") == 1);
+        }
+    }
+
+    private static long startOffset(LiveApi api, String topic) {
+        return api.broker()
+                .broker()
+                .topics()
+                .find(TenantId.DEFAULT, topic)
+                .partition(0)
+                .logStartOffset();
     }
 
     private static void publish(LiveApi api, int count) {

@@ -6,11 +6,14 @@ import io.mortise.kernel.metrics.ReaderProgress;
 import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -56,6 +59,14 @@ public interface TopicReaders {
      * @return false if they cannot be determined yet
      */
     boolean findDormant(Collection<Topic> candidates, BiConsumer<Topic, String> found);
+
+    /**
+     * Returns the offset from which these readers need every record, for each of the partitions in
+     * which the default retention and compaction must wait for them.
+     */
+    default Map<Partition, Long> firstPending(List<Partition> partitions) {
+        return Map.of();
+    }
 
     /** Called when a topic has been changed or deleted. Does not block. */
     default void topicChanged(Topic topic) {}

@@ -317,6 +317,7 @@ final class ActiveServices {
         for (NodeService service : node.core().services().all()) {
             service.activate(active);
         }
+        backlogs.include(readers);
         LoadService load = node.core().services().find(LoadService.class);
         if (load != null) {
             load.watch(backlogs::findings);

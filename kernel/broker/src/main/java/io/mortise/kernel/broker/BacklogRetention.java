@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.delivery.lookup.PendingRange;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.node.Finding;
@@ -21,6 +22,7 @@ import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +37,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells the logs what stored sessions and shared subscriptions have pending, and reports the topics
- * that could not keep it. Thread-safe.
+ * Tells the logs what stored sessions, shared subscriptions and sinks have pending, and reports the
+ * topics that could not keep it. Thread-safe.
  */
 final class BacklogRetention implements BacklogReaders {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogRetention.class);
@@ -51,8 +53,8 @@ final class BacklogRetention implements BacklogReaders {
                     25,
                     "backlog-dropped",
                     0,
-                    "Delete abandoned sessions, free disk space, or set a longer retention.ms or"
-                            + " min.compaction.lag.ms");
+                    "Delete abandoned sessions and sinks, free disk space, or set a longer"
+                            + " retention.ms or min.compaction.lag.ms");
 
     private final Topics topics;
     private final SessionRegistry sessions;
@@ -61,6 +63,9 @@ final class BacklogRetention implements BacklogReaders {
     private final Clock clock;
     private final Metrics.Counter droppedOffsets;
     private final Map<TopicId, Loss> losses = new ConcurrentHashMap<>();
+
+    /** Null until the node's services have added their readers. */
+    private volatile @Nullable List<TopicReaders> otherReaders;
 
     /** The offsets that a topic has given up, with the times of the first and the last loss. */
     private record Loss(long offsets, long firstNanos, long lastNanos) {
@@ -84,8 +89,13 @@ final class BacklogRetention implements BacklogReaders {
         this.droppedOffsets =
                 metrics.counter(
                         "mortise_partition_backlog_dropped_offsets_total",
-                        "Offsets that retention or compaction stopped sparing although sessions had"
-                                + " some of them pending");
+                        "Offsets that retention or compaction stopped sparing although sessions or"
+                                + " sinks had some of them pending");
+    }
+
+    /** Completes the readers. Until then, a survey releases no record. */
+    void include(List<TopicReaders> readers) {
+        otherReaders = readers;
     }
 
     /** A tenant at its quota of stored bytes is refused writes, as with a full disk. */
@@ -97,6 +107,7 @@ final class BacklogRetention implements BacklogReaders {
     @Override
     public List<Need> survey(List<Request> requests) {
         List<PendingRange> ranges = requests.stream().map(BacklogRetention::range).toList();
+        surveyOthers(ranges);
         // A QoS 2 message moves from a group to a session, so the groups come first.
         surveyGroups(ranges);
         SessionSurvey.run(sessions, ranges);
@@ -109,6 +120,24 @@ final class BacklogRetention implements BacklogReaders {
                         && log.markersBetween(request.from(), log.highWatermark()) > 0;
         return new PendingRange(
                 request.partition(), request.from(), request.end(), hasTransactions);
+    }
+
+    private void surveyOthers(List<PendingRange> ranges) {
+        List<TopicReaders> kinds = otherReaders;
+        if (kinds == null) {
+            ranges.forEach(it -> it.addUnknown(it.from()));
+            return;
+        }
+        List<Partition> partitions = ranges.stream().map(PendingRange::partition).toList();
+        for (TopicReaders readers : kinds) {
+            Map<Partition, Long> offsets = readers.firstPending(partitions);
+            for (PendingRange range : ranges) {
+                Long first = offsets.get(range.partition());
+                if (first != null) {
+                    range.addPending(Math.max(first, range.from()));
+                }
+            }
+        }
     }
 
     private void surveyGroups(List<PendingRange> ranges) {
@@ -135,9 +164,9 @@ final class BacklogRetention implements BacklogReaders {
         var loss = new Loss(end - from, now, now);
         if (losses.merge(partition.topic().id(), loss, Loss::plus).equals(loss)) {
             LOG.warn(
-                    "{} no longer keeps the offsets from {} to {} for sessions that have some of"
-                            + " them pending, because their backlog exceeds its limit or space is"
-                            + " short. {}",
+                    "{} no longer keeps the offsets from {} to {} for sessions or sinks that have"
+                        + " some of them pending, because their backlog exceeds its limit or space"
+                        + " is short. {}",
                     partition,
                     from,
                     end - 1,
@@ -169,7 +198,7 @@ final class BacklogRetention implements BacklogReaders {
                 DROPPED,
                 topic.tenant(),
                 topic.name(),
-                "sessions may have lost messages in %d offsets, because their backlog exceeded its limit or space was short"
+                "sessions or sinks may have lost messages in %d offsets, because their backlog exceeded its limit or space was short"
                         .formatted(loss.offsets),
                 Finding.link("topics", topic.name()),
                 nowNanos - loss.firstNanos,

@@ -93,12 +93,20 @@ final class BlockingMessages {
      */
     static long firstOffsetToCome(Partition partition, Scheduler scheduler, LogPosition position)
             throws IOException {
+        return firstOffsetToCome(partition, scheduler, position, Long.MAX_VALUE);
+    }
+
+    /** Like the other overload, but may miss the transactions that end after {@code maxEnd}. */
+    static long firstOffsetToCome(
+            Partition partition, Scheduler scheduler, LogPosition position, long maxEnd)
+            throws IOException {
         var log =
                 new BlockingMessages(
                         partition, false, scheduler, position, SCAN_BYTES, (_, _) -> {});
         // Read before the end offset, so that a transaction that ends in between is scanned.
         long[] first = {Math.min(position.recordOffset(), partition.lastStableOffset())};
-        for (long end = log.end(); log.position().offset() < Math.min(end, log.end()); ) {
+        for (long end = Math.min(maxEnd, log.end());
+                log.position().offset() < Math.min(end, log.end()); ) {
             log.read(
                     (bytes, index, from, _) -> {
                         long base = Math.max(from, BatchFormat.baseOffset(bytes, index));

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.ConversionSettings;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Journal;
@@ -81,8 +80,7 @@ final class HostedTaskContext implements TaskContext {
 
     @Override
     public boolean hasDeadLetterTopic() {
-        return group.settings().broker().text(ConnectorSettings.TOLERANCE).equals("all")
-                && DeadLetterWriter.topic(group.definition()) != null;
+        return group.toleratesErrors() && DeadLetterWriter.topic(group.definition()) != null;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +18,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Tracks the first record that a sink task still needs in each partition, and reports needed
- * records that are deleted. Unlike the task's readers, it exists while the task is disconnected.
- * Thread-safe.
+ * records that are deleted or damaged. Only a task that tolerates errors may pass them. Unlike the
+ * task's readers, it exists while the task is disconnected. Thread-safe.
  */
 final class SinkBacklog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkBacklog.class);
@@ -31,13 +33,17 @@ final class SinkBacklog implements AutoCloseable {
     private final String connector;
     private final TaskBackend backend;
     private final TaskCounts counts;
+    private final boolean tolerant;
     private final Map<Partition, Entry> entries = new LinkedHashMap<>();
 
     private final class Entry {
         private final RetentionHold hold;
 
-        /** All earlier records were exported, skipped on purpose, or reported as lost. */
+        /** All earlier records were exported or skipped on purpose. */
         private long neededFrom;
+
+        /** The end of the last range that was reported as deleted. */
+        private long reportedEnd;
 
         private boolean changed = true;
 
@@ -47,7 +53,8 @@ final class SinkBacklog implements AutoCloseable {
         }
     }
 
-    SinkBacklog(String connector, TaskBackend backend, TaskCounts counts) {
+    SinkBacklog(String connector, TaskBackend backend, TaskCounts counts, boolean tolerant) {
+        this.tolerant = tolerant;
         this.backend = backend;
         this.connector = connector;
         this.counts = counts;
@@ -80,36 +87,61 @@ final class SinkBacklog implements AutoCloseable {
     }
 
     /**
-     * Reports that the records from the task's position to the log start are gone, except for those
-     * that were reported before or that the task had skipped.
+     * Reports the deleted records from a position to the log start, except for those that the task
+     * had skipped on purpose.
+     *
+     * @param position null if the task has none, so that only the tracked offset applies
+     * @param mayStop false if the position cannot be set, as that of dead letters
+     * @throws InputGapException if there are such records, and the task must stop at them
      */
-    synchronized void reportGap(Partition partition, long position, long logStart) {
+    synchronized void passDeleted(
+            Partition partition, @Nullable Long position, long logStart, boolean mayStop) {
         Entry entry = entries.get(partition);
-        long from = entry == null ? position : Math.max(position, entry.neededFrom);
+        long from =
+                entry == null
+                        ? Objects.requireNonNullElse(position, logStart)
+                        : Math.max(Objects.requireNonNullElse(position, 0L), entry.neededFrom);
         if (from < logStart) {
-            advance(partition, logStart);
-            counts.overtaken(logStart - from);
+            reportDeleted(partition, from, logStart);
+            if (mayStop && !tolerant) {
+                throw new InputGapException(connector, partition, from, logStart, false);
+            }
+        }
+    }
+
+    /**
+     * Reports damaged records.
+     *
+     * @throws InputGapException if the task must stop at them
+     */
+    void passDamaged(Partition partition, long from, long to, boolean mayStop) {
+        if (mayStop && !tolerant) {
+            throw new InputGapException(connector, partition, from, to, true);
+        }
+        counts.overtaken(to - from);
+    }
+
+    /** Logs and counts the part of a range that has not been reported before. */
+    private void reportDeleted(Partition partition, long from, long logStart) {
+        Entry entry = entries.get(partition);
+        long first = entry == null ? from : Math.max(from, entry.reportedEnd);
+        if (first < logStart) {
+            if (entry != null) {
+                entry.reportedEnd = logStart;
+            }
+            counts.overtaken(logStart - first);
             LOG.warn(
                     "Connector {}: records {} to {} of {} were deleted by retention before they"
                             + " were exported",
                     connector,
-                    from,
+                    first,
                     logStart - 1,
                     partition.logId());
         }
     }
 
-    /**
-     * Like {@link #reportGap}, from the tracked offset. Ignores a partition that is not tracked.
-     */
-    synchronized void reportDeleted(Partition partition, long logStart) {
-        if (entries.containsKey(partition)) {
-            reportGap(partition, 0, logStart);
-        }
-    }
-
     private CompletionStage<Void> overtaken(Partition partition, long unusedFrom, long to) {
-        reportDeleted(partition, to); // Notifications can arrive out of order.
+        passDeleted(partition, null, to, false); // Notifications can arrive out of order.
         return CompletableFuture.completedFuture(null);
     }
 

@@ -316,8 +316,7 @@ final class SinkPositions {
      * Needs no plugin.
      */
     static long lastKnownLag(Positions store, ConnectorDefinition sink, Topic topic) {
-        Map<String, String> texts = new HashMap<>(withoutState(store, sink.tenant(), sink.name()));
-        texts.putAll(store.read(sink.tenant(), sink.name() + EXPORT_NOTES));
+        Map<String, String> texts = lastKnownTexts(store, sink);
         long lag = 0;
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = topic.partition(i);
@@ -331,6 +330,41 @@ final class SinkPositions {
             }
         }
         return lag;
+    }
+
+    /**
+     * Returns the positions that the broker has stored or noted for a sink, for those of the
+     * partitions that have one. Needs no plugin.
+     */
+    static Map<Partition, Position> lastKnownPositions(
+            Positions store, ConnectorDefinition sink, List<Partition> partitions) {
+        Map<String, String> texts = lastKnownTexts(store, sink);
+        Map<Partition, Position> positions = new HashMap<>();
+        for (Partition partition : partitions) {
+            String[] fields = fieldsOf(partition, texts);
+            if (fields != null) {
+                int leaderEpoch = Integer.parseInt(fields[2]);
+                boolean commitOrder = fields.length > 3;
+                long next = Long.parseLong(fields[0]);
+                long end = partition.endOffsetOf(leaderEpoch).endOffset();
+                LogPosition position =
+                        end >= 0 && end <= next
+                                ? LogPosition.at(end)
+                                : new LogPosition(
+                                        next,
+                                        commitOrder
+                                                ? Long.parseLong(fields[3])
+                                                : LogPosition.OUTSIDE);
+                positions.put(partition, new Position(position, leaderEpoch, commitOrder));
+            }
+        }
+        return positions;
+    }
+
+    private static Map<String, String> lastKnownTexts(Positions store, ConnectorDefinition sink) {
+        Map<String, String> texts = new HashMap<>(withoutState(store, sink.tenant(), sink.name()));
+        texts.putAll(store.read(sink.tenant(), sink.name() + EXPORT_NOTES));
+        return texts;
     }
 
     /** Splits a partition's text. Returns null if there is none, or it is of a deleted topic. */

@@ -34,6 +34,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -82,6 +85,17 @@ final class SinkReader {
     /** The first needed offset at creation. No retention hold covered earlier records. */
     private final long began;
 
+    /** The ranges that the current read has skipped. The log may add them on another thread. */
+    private final Queue<Gap> skipped = new ConcurrentLinkedQueue<>();
+
+    private Consumer<Gap> gapCheck = _ -> {};
+
+    /** The position before the gap at which this reader has stopped for good, or null. */
+    private @Nullable LogPosition stoppedAt;
+
+    /** Needed offsets from {@code from} (inclusive) to {@code to} (exclusive) that are lost. */
+    record Gap(long from, long to, boolean damaged) {}
+
     /**
      * Creates a reader without a topic filter.
      *
@@ -121,6 +135,14 @@ final class SinkReader {
     /** Returns the broker's reserved headers too, as a Kafka consumer gets them. */
     void keepReservedHeaders() {
         keepsReservedHeaders = true;
+    }
+
+    /**
+     * Passes each gap to a check. If that throws an {@link InputGapException}, so does the read,
+     * and the position stays before the gap.
+     */
+    void checkGaps(Consumer<Gap> check) {
+        gapCheck = check;
     }
 
     SinkPartition name() {
@@ -198,7 +220,7 @@ final class SinkReader {
 
     /** Returns true if no decoded record is waiting, but the log has more. */
     boolean needsRead() {
-        return !hasNext() && log.position().offset() < log.end();
+        return stoppedAt == null && !hasNext() && log.position().offset() < log.end();
     }
 
     /** Returns the record that {@link #next} will return. */
@@ -225,6 +247,7 @@ final class SinkReader {
 
     /** Reads from the log once, and decodes the records. */
     void read() throws ReadRefusedException, IOException {
+        LogPosition start = afterHanded();
         try {
             log.read(this::decode, () -> waitingBytes >= MAX_DECODED_BYTES);
         } catch (RefusedException e) {
@@ -232,6 +255,18 @@ final class SinkReader {
                 throw e; // A retry cannot pass the guard.
             }
             throw new ReadRefusedException(e);
+        }
+        try {
+            for (Gap gap; (gap = skipped.poll()) != null; ) {
+                gapCheck.accept(gap);
+            }
+        } catch (InputGapException e) {
+            // A gap precedes all records of its read.
+            stoppedAt = start;
+            waiting.clear();
+            taken = 0;
+            waitingBytes = 0;
+            throw e;
         }
     }
 
@@ -243,6 +278,9 @@ final class SinkReader {
 
     /** Returns the position after all records that were passed to the task. */
     LogPosition afterHanded() {
+        if (stoppedAt != null) {
+            return stoppedAt;
+        }
         return hasNext() ? before(peek().record().offset()) : log.position();
     }
 
@@ -296,9 +334,13 @@ final class SinkReader {
     }
 
     private void lost(long from, long to) {
-        if (to > partition.logStartOffset()) {
+        boolean damaged = to > partition.logStartOffset();
+        if (to > began) {
+            skipped.add(new Gap(Math.max(from, began), to, damaged));
+        }
+        if (damaged) {
             LOG.warn(
-                    "{}: records {} to {} are damaged, so the sink skips them",
+                    "{}: a connector cannot read the damaged records {} to {}",
                     partition.logId(),
                     from,
                     to - 1);

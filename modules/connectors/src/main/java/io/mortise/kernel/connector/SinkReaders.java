@@ -70,6 +70,9 @@ final class SinkReaders implements AutoCloseable {
 
     private boolean caughtUp;
 
+    /** The gap at which the last batch has ended, or null. */
+    private @Nullable InputGapException gap;
+
     /**
      * Creates an empty set of readers.
      *
@@ -120,7 +123,7 @@ final class SinkReaders implements AutoCloseable {
                                 SinkReader.FETCH_BYTES)
                         : SinkReader.FETCH_BYTES;
         for (Partition partition : partitions) {
-            LogPosition position = position(partition, positions);
+            LogPosition position = position(partition, positions, of == null);
             var reader =
                     new SinkReader(
                             partition,
@@ -131,6 +134,7 @@ final class SinkReaders implements AutoCloseable {
                             selection,
                             group.copyGuard(),
                             fetchBytes);
+            reader.checkGaps(it -> pass(partition, it, of == null));
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);
             readers.add(reader);
@@ -153,6 +157,19 @@ final class SinkReaders implements AutoCloseable {
         return added;
     }
 
+    private void pass(Partition partition, SinkReader.Gap lost, boolean mayStop) {
+        if (lost.damaged()) {
+            backlog.passDamaged(partition, lost.from(), lost.to(), mayStop);
+        } else {
+            backlog.passDeleted(partition, lost.from(), lost.to(), mayStop);
+        }
+    }
+
+    /** Returns the gap at which the task must stop after the last batch, or null. */
+    @Nullable InputGapException gap() {
+        return gap;
+    }
+
     /** Returns a key that is equal for the readers that are merged. */
     private Object turnOf(SinkReader reader) {
         if (processor) {
@@ -161,7 +178,8 @@ final class SinkReaders implements AutoCloseable {
         return merged ? reader.name().topic() : reader.name();
     }
 
-    private LogPosition position(Partition partition, Map<SinkPartition, LogPosition> positions) {
+    private LogPosition position(
+            Partition partition, Map<SinkPartition, LogPosition> positions, boolean stopsAtGaps) {
         SinkPartition name = new SinkPartition(partition.topic().name(), partition.index());
         long first = partition.logStartOffset();
         long end = partition.highWatermark();
@@ -186,11 +204,8 @@ final class SinkReaders implements AutoCloseable {
                     wanted - 1);
             return LogPosition.at(end);
         }
-        if (positions.containsKey(name)) {
-            backlog.reportGap(partition, wanted, first);
-        } else {
-            backlog.reportDeleted(partition, first);
-        }
+        backlog.passDeleted(
+                partition, positions.containsKey(name) ? wanted : null, first, stopsAtGaps);
         return wanted < first ? LogPosition.at(first) : position;
     }
 
@@ -219,10 +234,15 @@ final class SinkReaders implements AutoCloseable {
         for (SinkPartition name : preferred) {
             SinkReader reader = byName.get(name);
             var batch = new SinkBatch(Math.min(mostRecords, MAX_PREFERRED_RECORDS), maxBytes);
-            if (reader != null && reader.takeUnstamped(batch)) {
-                caughtUp = false;
-                return batch;
+            try {
+                if (reader == null || !reader.takeUnstamped(batch)) {
+                    continue;
+                }
+            } catch (InputGapException e) {
+                gap = e;
             }
+            caughtUp = false;
+            return batch;
         }
         return gatherInTurns(maxBytes);
     }
@@ -234,7 +254,7 @@ final class SinkReaders implements AutoCloseable {
         if (lingerNanos > 0 && !batch.records().isEmpty()) {
             long begun = group.plugin().clock().nanoTime();
             long left = lingerNanos;
-            while (left > 0 && !batch.full() && !thread.stopping()) {
+            while (left > 0 && gap == null && !batch.full() && !thread.stopping()) {
                 thread.await(TimeUnit.NANOSECONDS.toMillis(left) + 1);
                 fill(batch);
                 left = begun + lingerNanos - group.plugin().clock().nanoTime();
@@ -250,7 +270,13 @@ final class SinkReaders implements AutoCloseable {
         boolean unblocked = readers.stream().noneMatch(SinkReader::hasOpenTransaction);
         int atEnd = 0;
         while (!batch.full() && atEnd < turns.size()) {
-            atEnd = turns.get(next).take(batch) ? 0 : atEnd + 1;
+            try {
+                atEnd = turns.get(next).take(batch) ? 0 : atEnd + 1;
+            } catch (InputGapException e) {
+                gap = e;
+                caughtUp = false;
+                return;
+            }
             if (!batch.full()) {
                 next = (next + 1) % turns.size();
             }

@@ -29,7 +29,11 @@ final class SinkRunner implements TaskRunner {
                 new SinkProgress(
                         counts,
                         new RejectedRecords(letters, group, counts),
-                        new SinkBacklog(group.definition().name(), group.backend(), counts));
+                        new SinkBacklog(
+                                group.definition().name(),
+                                group.backend(),
+                                counts,
+                                group.toleratesErrors()));
         group.showLag(index, progress::lag);
     }
 

@@ -58,6 +58,19 @@ final class SinkTopics {
         }
     }
 
+    /**
+     * Returns true if a sink that {@link #isSelected selects} a topic is known to read it, even if
+     * it has no position there yet.
+     */
+    static boolean isCertainlyRead(ConnectorDefinition definition, Topic topic) {
+        return definition.topics().contains(topic.name())
+                || (!definition
+                                .settings()
+                                .getOrDefault(ConnectorSettings.TOPICS_REGEX, "")
+                                .contains("${")
+                        && !topic.name().equals(DeadLetterWriter.topic(definition)));
+    }
+
     /** Returns the validation errors of a sink's topic selection. */
     static List<SettingFault> faults(ConnectorDefinition definition, Settings broker) {
         String regex = regex(broker);

@@ -11,7 +11,6 @@ import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.FormatUnavailableException;
 import io.mortise.kernel.connector.convert.SinkConversion;
-import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
@@ -21,7 +20,6 @@ import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
-import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkConnector.RecordIdentity;
 import io.mortise.spi.connector.SinkRecord;
@@ -142,9 +140,7 @@ final class SinkWork implements TaskThread.Work {
                         : new PositionWriter(kept, definition.name(), context.epoch());
         this.byOffset = keeper == null || connector.needsOffsetOrder(context.settings());
         this.readers = new SinkReaders(group, thread, backlog, kept != null, byOffset);
-        Settings broker = group.settings().broker();
-        this.conversion =
-                new SinkConversion(steps, broker.text(ConnectorSettings.TOLERANCE).equals("all"));
+        this.conversion = new SinkConversion(steps, group.toleratesErrors());
         this.task = connector.task(context);
     }
 
@@ -173,6 +169,8 @@ final class SinkWork implements TaskThread.Work {
             }
         } catch (RetriableException e) {
             throw e;
+        } catch (InputGapException e) {
+            throw e.refusal();
         } catch (FormatUnavailableException e) {
             throw e.retriable();
         } catch (Exception e) {
@@ -246,6 +244,7 @@ final class SinkWork implements TaskThread.Work {
             thread.running();
             var orderCheck = new RowOrderCheck(this::rowKey, rowsFromValues);
             while (!thread.stopping()
+                    && opened.gap() == null
                     && progress.replay() == replay
                     && isAll(partitions)
                     && (divergence == null || storedEpochs == group.storesLeaderEpochs())) {
@@ -259,7 +258,7 @@ final class SinkWork implements TaskThread.Work {
                 noteProgress(false);
                 if (replay != null && replay.over(dead)) {
                     progress.replayed(replay);
-                } else if (!moved) {
+                } else if (!moved && opened.gap() == null) {
                     finishPositions();
                     thread.await(group.hasState() ? IDLE_FLUSH_MILLIS : LOOK_AGAIN_MILLIS);
                 }
@@ -267,6 +266,10 @@ final class SinkWork implements TaskThread.Work {
             settle(flush(task::finish, Input.MORE, null));
             if (kept == null && replacesRows && !dead.isEmpty()) {
                 storePositions(dead);
+            }
+            InputGapException gap = opened.gap();
+            if (gap != null) {
+                throw gap;
             }
         }
     }

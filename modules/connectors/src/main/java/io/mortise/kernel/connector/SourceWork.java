@@ -6,7 +6,6 @@ import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.convert.Stage;
-import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
@@ -28,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -75,7 +75,7 @@ final class SourceWork implements TaskThread.Work {
         this.thread = thread;
         this.counts = counts;
         this.rejected = rejected;
-        this.tolerant = group.settings().broker().text(ConnectorSettings.TOLERANCE).equals("all");
+        this.tolerant = group.toleratesErrors();
         var definition = group.definition();
         this.topics =
                 new SourceTopics(
@@ -155,14 +155,22 @@ final class SourceWork implements TaskThread.Work {
     private void carry(List<SourceRecord> records) throws Exception {
         List<Placed> placed = new ArrayList<>(records.size());
         Map<Stage, List<RejectedRecord>> misfits = new EnumMap<>(Stage.class);
-        thread.call(() -> place(records, placed, misfits));
+        boolean transactional = records.stream().anyMatch(it -> it.position() != null);
+        store(transactional, () -> place(records, transactional, placed, misfits));
         boolean stop = !misfits.isEmpty() && !tolerant;
         List<SourceRecord> carried = stop ? records.subList(0, placed.size()) : records;
         if (tolerant) {
-            misfits.forEach(rejected::add);
+            for (var misfit : misfits.entrySet()) {
+                store(
+                        transactional,
+                        () -> {
+                            rejected.add(misfit.getKey(), misfit.getValue());
+                            return true;
+                        });
+            }
         }
         if (!carried.isEmpty()) {
-            AppendedOffsets offsets = thread.call(() -> write(placed));
+            AppendedOffsets offsets = store(transactional, () -> write(placed));
             checkRetention(placed);
             int passedOver = misfits.values().stream().mapToInt(List::size).sum();
             counts.written(carried.size() - (stop ? 0 : passedOver));
@@ -186,18 +194,28 @@ final class SourceWork implements TaskThread.Work {
     }
 
     /**
+     * Runs one step of storing a poll. A source with positions restarts after a refusal, to learn
+     * whether its transaction was committed. Any other keeps its records and repeats the step,
+     * because a queue counts each restart as a failed delivery and finally discards the message.
+     */
+    private <T> T store(boolean transactional, Callable<T> step) throws Exception {
+        return transactional ? thread.call(step) : thread.callUntilAccepted(step);
+    }
+
+    /**
      * Converts each record and selects its partition.
      *
-     * @param placed receives one element for each record, up to the first that stops the task
+     * @param placed receives one element for each record, up to the first that stops the task. A
+     *     repeated call continues after those that it has
      */
     private boolean place(
             List<SourceRecord> records,
+            boolean transactional,
             List<Placed> placed,
             Map<Stage, List<RejectedRecord>> misfits)
             throws Exception {
         topics.lookAgain();
-        boolean transactional = records.stream().anyMatch(it -> it.position() != null);
-        for (SourceRecord record : records) {
+        for (SourceRecord record : records.subList(placed.size(), records.size())) {
             try {
                 placed.add(place(record, transactional));
             } catch (UnroutableRecordException | RecordConversionException misfit) {

@@ -298,4 +298,9 @@ final class TaskGroup implements AutoCloseable {
     void divideAnew() {
         anew.run();
     }
+
+    /** Returns true if tasks skip rejected records and gaps in their input. */
+    boolean toleratesErrors() {
+        return settings().broker().text(ConnectorSettings.TOLERANCE).equals("all");
+    }
 }

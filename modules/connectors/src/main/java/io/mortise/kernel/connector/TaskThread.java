@@ -188,6 +188,32 @@ final class TaskThread {
         }
     }
 
+    /**
+     * Like {@link #call}, but repeats the step with backoff while the broker refuses it for the
+     * time being. The plugin's task stays connected meanwhile.
+     */
+    <T> T callUntilAccepted(Callable<T> step) throws Exception {
+        while (true) {
+            try {
+                T result = call(step);
+                running();
+                return result;
+            } catch (RefusedException e) {
+                if (stopping || e.refusal().remedy() != Remedy.RETRY_LATER) {
+                    throw e;
+                }
+                retry(e.refusal().message());
+                pause();
+                countAttempt();
+            }
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the field.
+    private void countAttempt() {
+        attempts++;
+    }
+
     /** Wakes the thread from {@link #await}. Thread-safe. */
     void wake() {
         wake.release();
@@ -258,7 +284,7 @@ final class TaskThread {
         return current == State.RUNNING && stalled && !polling ? State.RETRYING : current;
     }
 
-    /** Returns the number of starts since the last success. */
+    /** Returns the number of attempts since the last success. */
     int attempts() {
         return attempts;
     }
@@ -335,9 +361,8 @@ final class TaskThread {
     }
 
     /** Runs one attempt and returns true if another should follow. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the field.
     private boolean attempt(Life life) {
-        attempts++;
+        countAttempt();
         try {
             life.run();
             return true;

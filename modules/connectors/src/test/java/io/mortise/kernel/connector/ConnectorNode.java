@@ -317,6 +317,14 @@ final class ConnectorNode implements AutoCloseable {
         clock.aheadNanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     }
 
+    SinkLags lags() {
+        return new SinkLags(runtime, positions, scheduler);
+    }
+
+    void limitDisk(long bytes) {
+        files.capacityBytes(bytes);
+    }
+
     static <T> T done(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }

@@ -36,6 +36,7 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
     /** Makes a record of a number. */
     volatile Maker maker = (row, number) -> record("t", row, number, Integer.toString(number));
 
+    final AtomicInteger starts = new AtomicInteger();
     final AtomicInteger polls = new AtomicInteger();
 
     /** Called before each answer. */
@@ -94,6 +95,7 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
 
         @Override
         public void start(Map<String, String> positions) {
+            starts.incrementAndGet();
             next =
                     tellsPositions
                             ? Integer.parseInt(

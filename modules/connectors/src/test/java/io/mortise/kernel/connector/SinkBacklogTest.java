@@ -26,6 +26,7 @@ class SinkBacklogTest {
 
     private final MemorySystem system = new MemorySystem();
     private ConnectorNode node = new ConnectorNode();
+    private String tolerance = "all";
 
     SinkBacklogTest() throws IOException {}
 
@@ -76,12 +77,47 @@ class SinkBacklogTest {
         awaitMetric(LOST, 2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failsAtDeletedRecordsUntilItsPositionIsSet(boolean keepsPositions) {
+        tolerance = "none";
+        exportTwoOfFiveAndPause(keepsPositions);
+        deleteBefore(4);
+        ConnectorNode.done(node.runtime.pause("c", false));
+        assertThat(node.await("c", State.FAILED).lastError())
+                .contains("offsets 2 to 3 of t-0 were deleted", "--set t-0=earliest");
+        node.runtime.restart("c");
+        node.await("c", State.FAILED);
+        assertThat(system.arrived).containsExactly("a", "b");
+
+        resumeAt("earliest");
+        Await.until("the rest arrives", () -> system.arrived.contains("e"));
+        assertThat(system.arrived).containsExactly("a", "b", "e");
+    }
+
+    private void resumeAt(String position) {
+        ConnectorNode.done(node.runtime.pause("c", true));
+        node.await("c", State.PAUSED);
+        node.runtime.moveTo("c", Map.of("t-0", position));
+        ConnectorNode.done(node.runtime.pause("c", false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPausedSinkHasItsBacklogPending(boolean keepsPositions) {
+        exportTwoOfFiveAndPause(keepsPositions);
+        node.topic("unread", 1);
+        var partition = node.partition("t", 0);
+        assertThat(node.lags().firstPending(List.of(partition, node.partition("unread", 0))))
+                .isEqualTo(Map.of(partition, 2L));
+    }
+
     private void createSink(boolean keepsPositions) {
         system.keepsPositions = keepsPositions;
         node.topic("t", 1);
         node.append("t", 0, "a", "b");
         node.install(system);
-        node.connector("c", List.of("t"), Map.of());
+        node.connector("c", List.of("t"), Map.of("errors.tolerance", tolerance));
     }
 
     private void exportTwoOfFiveAndPause(boolean keepsPositions) {

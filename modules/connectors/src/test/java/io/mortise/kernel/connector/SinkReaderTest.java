@@ -4,6 +4,7 @@
 package io.mortise.kernel.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -62,6 +63,29 @@ class SinkReaderTest {
         builder.append(1, null, payload, Unpooled.EMPTY_BUFFER, 0);
         builder.finishCompressed(GZIP);
         log.append(batch, -1, Origin.BROKER, AckLevel.DURABLE, Runnable::run, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void staysBeforeAGapThatItsCheckRefuses(boolean byOffset) throws Exception {
+        append("0");
+        var reader = new SinkReader(log, byOffset, atOnce, LogPosition.at(0), null);
+        reader.checkGaps(
+                gap -> {
+                    throw new InputGapException("c", log, gap.from(), gap.to(), gap.damaged());
+                });
+        var batch = new SinkBatch(Integer.MAX_VALUE);
+        reader.take(batch);
+        List.of("1", "2", "3").forEach(this::append);
+        log.damage(1, 3);
+
+        assertThatThrownBy(() -> reader.take(batch))
+                .hasMessageContainingAll("offsets 1 to 2 of t-0 are damaged", "--set t-0=3");
+
+        assertThat(reader.take(batch)).isFalse();
+        assertThat(batch.records()).hasSize(1);
+        reader.allSafe();
+        assertThat(reader.position()).isEqualTo(LogPosition.at(1));
     }
 
     @Test

@@ -90,6 +90,27 @@ class SourceRuntimeTest {
     }
 
     @Test
+    void keepsRecordsWithoutPositionsWhileTheDiskIsFull() {
+        system.tellsPositions = false;
+        run(1, "t", Map.of("errors.retry.delay.max.ms", "250"));
+        awaitAcknowledged(1);
+        node.limitDisk(0);
+        system.end = 20;
+        Await.until("three refusals", () -> node.runtime.status("c").attempts() >= 3);
+        assertThat(node.runtime.status("c").state()).isEqualTo(State.RETRYING);
+
+        node.limitDisk(Long.MAX_VALUE);
+        Await.until(
+                "all records",
+                () -> {
+                    node.pass(1);
+                    return system.acknowledged.size() == 20;
+                });
+        assertThat(node.texts("t")).isEqualTo(numbers(20));
+        assertThat(system.starts).hasValue(1);
+    }
+
+    @Test
     void dividesItsWorkAmongTasksAndDividesItAnew() {
         system.rows = 2;
         run(20, "t", Map.of("tasks.max", "5"));

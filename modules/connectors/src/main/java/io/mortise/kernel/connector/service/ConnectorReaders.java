@@ -10,9 +10,12 @@ import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metrics.ReaderProgress;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -67,6 +70,11 @@ record ConnectorReaders(ConnectorRuntime connectors, SinkLags lags) implements R
                 .filter(connectors::reads)
                 .forEach(it -> found.accept(it, "a connector"));
         return true;
+    }
+
+    @Override
+    public Map<Partition, Long> firstPending(List<Partition> partitions) {
+        return lags.firstPending(partitions);
     }
 
     @Override

@@ -127,7 +127,11 @@ public final class ConnectorService implements NodeService {
         PoolRoutes.add(node.admin(), pool);
         FormatRoutes.add(node.admin(), services.formats(), environment.random());
         node.readers()
-                .add(new ConnectorReaders(connectors, new SinkLags(connectors, node.positions())));
+                .add(
+                        new ConnectorReaders(
+                                connectors,
+                                new SinkLags(
+                                        connectors, node.positions(), environment.scheduler())));
         node.readers().add(new TableReaders(connectors));
         core.alarms().add(SOURCE_INCOMPLETE, () -> connectors.sourceWarnings().stream());
         core.alarms()

@@ -50,8 +50,8 @@ public final class ConnectorSettings {
                             .in(WORK),
                     Setting.text(
                                     TOLERANCE,
-                                    "at a record that cannot be carried: none stops there, all"
-                                            + " counts it and goes on")
+                                    "at a record that cannot be carried, or a gap in the input:"
+                                            + " none stops there, all counts it and goes on")
                             .oneOf("none", "all")
                             .orElse("none")
                             .in(ERRORS),

@@ -18,8 +18,6 @@ import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metadata.MetadataRecord;
-import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
 import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.partition.file.EpochFloor;
@@ -32,9 +30,7 @@ import io.mortise.spi.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -43,9 +39,6 @@ import java.util.random.RandomGenerator;
  */
 final class ClusterRecovery {
     private static final int MAGIC = 0x4D524356; // "MRCV"
-
-    // Clients may have seen producer ids that only the lost nodes knew.
-    private static final long PRODUCER_ID_MARGIN = 1_000_000_000L;
 
     private final BrokerOptions options;
     private final ClusterConfig config;
@@ -213,15 +206,7 @@ final class ClusterRecovery {
                         .reserveAtLeast(Math.toIntExact(last.term() + RestoreMark.EPOCH_MARGIN));
         try (var scheduler = new VirtualThreadScheduler("mortise-recover");
                 var metadata = Metadata.open(MetadataCarriers.local(files), scheduler, random)) {
-            metadata.change(
-                            image -> {
-                                List<MetadataRecord> records =
-                                        new ArrayList<>(RestoreMark.records(image, epoch));
-                                records.add(
-                                        new ProducerIdsTaken(
-                                                image.nextProducerId() + PRODUCER_ID_MARGIN));
-                                return new Metadata.Change<>(records, true);
-                            })
+            metadata.change(image -> new Metadata.Change<>(RestoreMark.records(image, epoch), true))
                     .toCompletableFuture()
                     .join();
             return !JournalGroup.present(metadata.image()).isEmpty();

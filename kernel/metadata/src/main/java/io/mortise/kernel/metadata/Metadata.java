@@ -38,6 +38,12 @@ public final class Metadata implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
     private static final int PRODUCER_ID_BLOCK = 1_000;
 
+    /** The least that a process skips: more producer ids than a broker counts up in its life. */
+    private static final long MIN_PRODUCER_ID_GAP = 1L << 32;
+
+    /** The range of the random part of that gap. The ids last for 16 million starts. */
+    private static final long PRODUCER_ID_GAP_RANGE = 1L << 40;
+
     /** Computes a command's changes. It must be pure, as it may be retried with a newer image. */
     @FunctionalInterface
     public interface Decision<T> {
@@ -86,11 +92,17 @@ public final class Metadata implements AutoCloseable {
     private volatile @Nullable String broken;
     private volatile @Nullable MetadataLimits limits;
 
+    /** The number of producer ids to skip before the next block; zero after the first block. */
+    private volatile long producerIdGap;
+
     private Metadata(MetadataLog log, Scheduler scheduler, RandomGenerator random) {
         this.log = log;
 
-        String proposer = Long.toHexString(random.nextLong());
-        this.commands = new CommandQueue(log, scheduler, this::image, proposer);
+        long incarnation = random.nextLong();
+        this.commands =
+                new CommandQueue(log, scheduler, this::image, Long.toHexString(incarnation));
+        this.producerIdGap =
+                MIN_PRODUCER_ID_GAP + Math.floorMod(incarnation, PRODUCER_ID_GAP_RANGE);
     }
 
     /**
@@ -243,15 +255,32 @@ public final class Metadata implements AutoCloseable {
                                         List.of(new FeatureLevelRaised(level.number())), level));
     }
 
-    /** Allocates a block of producer ids that will never be allocated again. */
+    /**
+     * Allocates a block of producer ids that will never be allocated again.
+     *
+     * <p>A running producer keeps its id when another broker takes over the address: a promoted
+     * copy, a restored backup, a copy of the data directory, or an empty broker. If that broker
+     * issued the same id, it would acknowledge the batches of one producer as duplicates of the
+     * other's, without storing them. A broker cannot always know that it has taken over, so the
+     * first block of every process follows a gap. The gap's fixed part clears the ids of a broker
+     * that only counts up, as Apache Kafka does. Its random part separates processes that start
+     * from the same metadata: two that issue a million ids each overlap with a probability of two
+     * in a million.
+     */
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
-        return change(
-                now -> {
-                    long first = now.nextProducerId();
-                    return new Change<>(
-                            List.of(new ProducerIdsTaken(first + PRODUCER_ID_BLOCK)),
-                            new ProducerIdBlock(first, PRODUCER_ID_BLOCK));
-                });
+        long gap = producerIdGap;
+        CompletionStage<ProducerIdBlock> allocated =
+                change(
+                        now -> {
+                            long next =
+                                    Math.addExact(now.nextProducerId(), gap + PRODUCER_ID_BLOCK);
+                            return new Change<>(
+                                    List.of(new ProducerIdsTaken(next)),
+                                    new ProducerIdBlock(
+                                            next - PRODUCER_ID_BLOCK, PRODUCER_ID_BLOCK));
+                        });
+        var _ = allocated.thenRun(() -> producerIdGap = 0);
+        return allocated;
     }
 
     /** Passes {@code listener} the records of the current image, and then all later changes. */

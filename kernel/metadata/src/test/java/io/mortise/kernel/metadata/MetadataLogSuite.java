@@ -115,8 +115,9 @@ public abstract class MetadataLogSuite {
         long second = await(metadata.allocateProducerIds()).first();
         reopen();
         var third = await(metadata.allocateProducerIds());
+        assertThat(first).as("beyond the ids of a broker that counts up").isGreaterThan(1L << 31);
         assertThat(second).isGreaterThanOrEqualTo(first + third.count());
-        assertThat(third.first()).isGreaterThanOrEqualTo(second + third.count());
+        assertThat(third.first()).as("after a start").isGreaterThan(second + (1L << 31));
     }
 
     @Test

@@ -46,14 +46,15 @@ final class MetadataCarriersTest {
                     Metadata.open(choose(local, scheduler), scheduler, new Random())) {
                 await(alone.nameCluster(CLUSTER));
             }
+            long first;
             try (Metadata founded =
                     Metadata.open(choose(group, scheduler), scheduler, new Random())) {
                 assertThat(founded.image().clusterId()).isEqualTo(CLUSTER);
-                await(founded.allocateProducerIds());
+                first = await(founded.allocateProducerIds()).first();
             }
             try (Metadata again =
                     Metadata.open(choose(group, scheduler), scheduler, new Random())) {
-                assertThat(again.image().nextProducerId()).isEqualTo(1_000);
+                assertThat(again.image().nextProducerId()).isEqualTo(first + 1_000);
             }
             assertThatThrownBy(() -> choose(local, scheduler))
                     .isInstanceOf(RefusedException.class)

@@ -348,9 +348,10 @@ final class RatisGroupTest {
         VolatileFileLayer files = new VolatileFileLayer(3);
         LocalMetadataLog local = new LocalMetadataLog(files, "metadata", 1 << 20);
         List<byte[]> seed;
+        long taken;
         try (Metadata alone = Metadata.open(local, scheduler, new Random(1))) {
             await(alone.nameCluster(CLUSTER));
-            await(alone.allocateProducerIds());
+            taken = await(alone.allocateProducerIds()).first() + 1_000;
             Node single = new Node(null, alone, 0);
             await(create(single, "from-before"));
             single.topics.close();
@@ -361,9 +362,11 @@ final class RatisGroupTest {
             assertThat(node.knows("from-before")).isTrue();
             assertThat(node.metadata.image().clusterId()).isEqualTo(CLUSTER);
         }
-        assertThat(await(nodes[2].metadata.allocateProducerIds()).first()).isEqualTo(1_000);
+        assertThat(nodes[2].metadata.image().nextProducerId()).isEqualTo(taken);
+        long first = await(nodes[2].metadata.allocateProducerIds()).first();
+        assertThat(first).isGreaterThan(taken);
         stop(0);
         start(0, seed);
-        assertThat(nodes[0].metadata.image().nextProducerId()).isEqualTo(2_000);
+        assertThat(nodes[0].metadata.image().nextProducerId()).isEqualTo(first + 1_000);
     }
 }

@@ -6,7 +6,6 @@ package io.mortise.kernel.remote.service;
 import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.metadata.ForeignEpochs;
-import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.node.RemoteService;
@@ -32,9 +31,6 @@ import java.util.function.Consumer;
  */
 final class RemoteRestore {
     private static final String FILE = "remote.backup";
-
-    /** Far more producer ids than the lost broker can have given out after its last backup. */
-    private static final long PRODUCER_ID_MARGIN = 1L << 32;
 
     private RemoteRestore() {}
 
@@ -91,9 +87,7 @@ final class RemoteRestore {
                     List.of(
                             claims.toRecord(),
                             ForeignEpochs.afterTakeOver(summary.image(), claims.takeOverEpoch())
-                                    .toRecord(),
-                            new MetadataRecord.ProducerIdsTaken(
-                                    summary.image().nextProducerId() + PRODUCER_ID_MARGIN)));
+                                    .toRecord()));
         } catch (StoreUnavailableException e) {
             throw new RefusedException(Reason.REMOTE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }

@@ -82,8 +82,15 @@ public final class ConnectorBroker implements AutoCloseable {
     /** Restores a backup into an empty directory, and starts a broker there. */
     public static ConnectorBroker restore(Path backup, Path data, String... connectorPlugins)
             throws IOException, InterruptedException {
+        return restore(backup, data, 0, connectorPlugins);
+    }
+
+    /** Like {@link #restore(Path, Path, String...)}, on a fixed Kafka port. */
+    public static ConnectorBroker restore(
+            Path backup, Path data, int kafkaPort, String... connectorPlugins)
+            throws IOException, InterruptedException {
         EmbeddedBroker.builder(data).plugins("storage-segment").restore(backup);
-        return start(data, connectorPlugins);
+        return start(data, kafkaPort, connectorPlugins);
     }
 
     /** Returns the bootstrap address for Kafka clients. */

@@ -10,7 +10,7 @@ import { Text } from "../ui/Text";
 
 const GROUP_STATES: Record<string, string> = {
   FOLLOWING: "It has the source's offsets.",
-  WAITING: "An offset is beyond the copy, or could not be stored.",
+  WAITING: "An offset is outside the copy, or could not be stored.",
   MOVED: "It has had a member or a commit here, so the link leaves it alone.",
 };
 

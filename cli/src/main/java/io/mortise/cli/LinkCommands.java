@@ -162,7 +162,9 @@ final class LinkCommands {
 
         private static String explain(String state) {
             return switch (state) {
-                case "WAITING" -> "is ahead of the copy, or cannot be stored yet. Try again";
+                case "WAITING" ->
+                        "is ahead of the copy, needs records that the copy has deleted, or cannot"
+                                + " be stored yet. See 'mortise link status', and try again";
                 case "MOVED" -> "has had a member or a commit here, so the link leaves it alone";
                 default -> "is not in source.groups, or has no offsets in the linked topics";
             };

@@ -43,6 +43,16 @@ public interface LinkConnector extends SourceConnector {
     }
 
     /**
+     * Returns true if the settings select a topic of this name, whether or not the remote cluster
+     * has one. The broker refuses a return that would leave the records of such a topic behind.
+     *
+     * @since 1.2
+     */
+    default boolean selects(Settings settings, String topic) {
+        return false;
+    }
+
+    /**
      * Returns the groups whose offsets follow the source, as names or as prefixes that end in
      * {@code *}. The broker checks the rights of the link's author to them.
      */

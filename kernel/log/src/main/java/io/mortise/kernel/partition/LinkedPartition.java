@@ -28,4 +28,17 @@ public interface LinkedPartition extends Partition {
      */
     @Nullable Refusal appendCopy(
             ByteBuf batch, String owner, long baseOffset, AppendCallback callback);
+
+    /**
+     * Sets the start offset that the partition has in the source. While a link owns the partition,
+     * retention deletes only records below that offset, because the two sides delete in different
+     * units and at different times.
+     */
+    void setSourceStart(long offset);
+
+    /** Returns the offset of the last {@link #setSourceStart} on this node, or 0. */
+    long sourceStart();
+
+    /** Returns the start offset that retention would leave if no link owned the log. May block. */
+    long startAfterRetention(long nowMillis);
 }

@@ -287,6 +287,21 @@ final class PartitionLog
     }
 
     @Override
+    public void setSourceStart(long offset) {
+        trimming.setSourceStart(offset);
+    }
+
+    @Override
+    public long sourceStart() {
+        return trimming.sourceStart();
+    }
+
+    @Override
+    public long startAfterRetention(long nowMillis) {
+        return Math.max(logStartOffset(), trimming.expiredEnd(nowMillis));
+    }
+
+    @Override
     public @Nullable Refusal appendCopy(
             ByteBuf batch, String owner, long baseOffset, AppendCallback callback) {
         var placement = new Placement();

@@ -197,6 +197,9 @@ final class LinkGroups {
         private final Map<String, String> behind = new HashMap<>();
         private final List<String> problems = new ArrayList<>();
 
+        /** The groups for which {@link #problems} names deleted records. */
+        private final Set<String> reported = new HashSet<>();
+
         Pass(Map<String, LinkedLog> logs) {
             this.logs = logs;
         }
@@ -286,7 +289,8 @@ final class LinkGroups {
 
         /**
          * Limits each offset to the end of the copy, so that a consumer that moves too early
-         * repeats records instead of resetting its position.
+         * repeats records instead of resetting its position. A group before the start of the copy
+         * would skip records, so it waits too.
          */
         private List<Import> plan(String group, List<GroupOffset> offsets) {
             List<Import> imports = new ArrayList<>();
@@ -295,7 +299,13 @@ final class LinkGroups {
                 String key = key(group, remote.topic(), remote.partition());
                 LinkedLog log = logs.get(LinkCheckpoint.key(remote.topic(), remote.partition()));
                 long offset = Math.min(remote.offset(), Objects.requireNonNull(log).end());
-                if (offset < remote.offset()) {
+                boolean deleted = log.hasDeletedFrom(offset);
+                if (deleted && reported.add(group)) {
+                    problems.add(
+                            "group '%s' is at offset %d of partition %s, whose records the source has, but the copy has deleted. Let it catch up in the source, or delete the topic here to copy it again"
+                                    .formatted(group, offset, log.key()));
+                }
+                if (deleted || offset < remote.offset()) {
                     results.put(group, GroupState.WAITING);
                     behind.put(remote.topic(), group);
                 }

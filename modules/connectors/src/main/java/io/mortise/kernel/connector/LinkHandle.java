@@ -9,10 +9,12 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,6 +73,28 @@ final class LinkHandle implements AutoCloseable {
             }
         }
         return linked;
+    }
+
+    /**
+     * Returns the local topics that the link's settings select, but that it has neither copied nor
+     * promoted, sorted by name.
+     */
+    List<Topic> localOnlyTopics() {
+        Set<String> promoted = Promotion.all(stored()).keySet();
+        List<Topic> candidates =
+                group.services().topics().all(group.definition().tenant()).stream()
+                        .filter(it -> !it.internal() && LinkOwner.of(it) == null)
+                        .filter(it -> !promoted.contains(it.name()))
+                        .filter(it -> LinkTopics.mayWrite(group.definition(), it.name()))
+                        .sorted(Comparator.comparing(Topic::name))
+                        .toList();
+        Settings settings = group.settings().connector();
+        return PluginCall.call(
+                group,
+                () ->
+                        candidates.stream()
+                                .filter(it -> connector.selects(settings, it.name()))
+                                .toList());
     }
 
     @Nullable Topic local(Promotion mark) {

@@ -110,6 +110,10 @@ final class LinkPromotion {
         } catch (RefusedException e) {
             return e.refusal().message();
         }
+        String unavailable = requireUnreadRecordsKept(linked);
+        if (unavailable != null) {
+            return unavailable;
+        }
         for (String topic : linked.keySet()) {
             String group = links.waitingGroup(link.name(), topic);
             if (group != null) {
@@ -120,6 +124,54 @@ final class LinkPromotion {
         String waiting = requireMovedGroupsCurrent(linked);
         requireQuiet(selected);
         return waiting;
+    }
+
+    /**
+     * Refuses if a group would lose records that it could still read in the source. Returns why the
+     * local groups cannot be read yet, or null.
+     */
+    private @Nullable String requireUnreadRecordsKept(Map<String, Topic> linked)
+            throws InterruptedException {
+        if (links.imports() == null) {
+            return null;
+        }
+        List<ExportedGroup> groups;
+        try {
+            groups = links.localGroups(link.group().definition().tenant(), linked.keySet(), false);
+        } catch (RefusedException e) {
+            return e.refusal().message();
+        }
+        List<String> losses = unreadLosses(groups, linked);
+        if (!losses.isEmpty()) {
+            throw refused(
+                    losses.getFirst()
+                            + ". Let the group catch up, or raise the retention in the source");
+        }
+        return null;
+    }
+
+    /** Describes each group's first range of unread records that a promoted topic lacks. */
+    private List<String> unreadLosses(List<ExportedGroup> groups, Map<String, Topic> linked) {
+        long nowMillis = link.group().plugin().clock().wallMillis();
+        Map<String, Long> starts = new HashMap<>();
+        List<String> losses = new ArrayList<>();
+        for (ExportedGroup group : groups) {
+            for (ExportedOffset offset : group.offsets()) {
+                Topic topic = Objects.requireNonNull(linked.get(offset.topic()));
+                LinkedPartition partition = LinkTopics.partition(topic, offset.partition());
+                String key = LinkCheckpoint.key(offset.topic(), offset.partition());
+                long from = Math.max(offset.offset(), partition.sourceStart());
+                long to =
+                        starts.computeIfAbsent(key, _ -> partition.startAfterRetention(nowMillis));
+                if (from < to) {
+                    losses.add(
+                            "group '%s' has not read the offsets %d to %d of partition %s, which are deleted here or expire at the promotion"
+                                    .formatted(group.name(), from, to - 1, key));
+                    break;
+                }
+            }
+        }
+        return losses;
     }
 
     /**
@@ -249,7 +301,8 @@ final class LinkPromotion {
 
     /**
      * Lowers the offsets beyond the copy, which would skip the first new records. The link itself
-     * never commits such an offset, but a consumer that has come from the source may have.
+     * never commits such an offset, but a consumer that has come from the source may have. Notes
+     * the groups that lose unread records.
      */
     private @Nullable String lowerGroups(Map<String, Topic> linked) throws InterruptedException {
         ConsumerGroupImports imports = links.imports();
@@ -264,6 +317,7 @@ final class LinkPromotion {
         } catch (RefusedException e) {
             return e.refusal().message();
         }
+        notes.addAll(unreadLosses(groups, linked));
         for (ExportedGroup group : groups) {
             List<Import> lowered = selected.test(group.name()) ? lowered(group, linked) : List.of();
             if (!lowered.isEmpty()) {

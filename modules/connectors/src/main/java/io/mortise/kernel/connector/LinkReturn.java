@@ -8,6 +8,7 @@ import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 
@@ -30,6 +31,8 @@ import java.util.stream.Collectors;
  * waits for. Blocks.
  */
 final class LinkReturn {
+    private static final int MAX_NAMED_TOPICS = 20;
+
     private final LinkHandle link;
     private final Links links;
     private final ConnectorStatus status;
@@ -72,6 +75,7 @@ final class LinkReturn {
     }
 
     LinkProgress run() throws InterruptedException {
+        requireNoLocalOnlyRecords();
         String waiting =
                 open.isEmpty() && linked.keySet().stream().noneMatch(selected) ? null : advance();
         if (waiting != null) {
@@ -175,6 +179,47 @@ final class LinkReturn {
                     "topic '%s' was deleted here and created again".formatted(topic),
                     "the new topic stays here as it is, and none of its records return");
         }
+    }
+
+    /**
+     * Refuses to leave behind a topic that began here, such as a new dead letter topic. One that
+     * the request does not select is only noted.
+     */
+    private void requireNoLocalOnlyRecords() throws InterruptedException {
+        List<String> requested = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (Topic topic : link.localOnlyTopics()) {
+            if (hasMessages(topic)) {
+                (selected.test(topic.name()) ? requested : others).add(topic.name());
+            }
+        }
+        if (!requested.isEmpty()) {
+            notes.unlessForced(describeLocalOnly(requested), "those records stay here");
+        }
+        if (!others.isEmpty()) {
+            notes.add(describeLocalOnly(others));
+        }
+    }
+
+    private boolean hasMessages(Topic topic) throws InterruptedException {
+        TaskGroup.await(topic.opened());
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = LinkTopics.partition(topic, i);
+            if (partition.logEndOffset() > partition.logStartOffset()) {
+                return true;
+            }
+        }
+        return links.heldCount(topic) > 0;
+    }
+
+    private static String describeLocalOnly(List<String> names) {
+        int unnamed = names.size() - MAX_NAMED_TOPICS;
+        return "the link selects topics that it has not copied from the source, and does not copy"
+                + " their records back: "
+                + names.stream()
+                        .limit(MAX_NAMED_TOPICS)
+                        .collect(Collectors.joining("', '", "'", "'"))
+                + (unnamed > 0 ? " and " + unnamed + " more" : "");
     }
 
     private void requireNoLoss() throws InterruptedException {

@@ -94,8 +94,7 @@ final class LinkTopics {
 
     private Topic follow(RemoteTopic remote, Map<String, String> stored, List<String> warnings)
             throws InterruptedException {
-        if (!SourceTopics.isAllowed(link.topics(), remote.name())
-                || remote.name().equals(TopicNames.CLIENT_EVENTS)) {
+        if (!mayWrite(link, remote.name())) {
             throw refused("the link may not write to it");
         }
         Map<String, String> configs = new HashMap<>(BrokerTopics.normalized(remote.configs()));
@@ -122,6 +121,12 @@ final class LinkTopics {
             TaskGroup.await(topics.growLinked(local.id(), partitions, link.name()));
         }
         return local;
+    }
+
+    /** Returns true if a link's definition allows it to write to a topic. */
+    static boolean mayWrite(ConnectorDefinition link, String topic) {
+        return SourceTopics.isAllowed(link.topics(), topic)
+                && !topic.equals(TopicNames.CLIENT_EVENTS);
     }
 
     private static void requireAdoptable(Topic local, RemoteTopic remote)

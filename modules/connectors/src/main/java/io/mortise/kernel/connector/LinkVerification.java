@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.partition.LinkedPartition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -186,7 +187,7 @@ public final class LinkVerification {
         }
         var sum = new TopicReport(local.name(), 0, 0, 0, 0);
         for (int i = 0; i < Math.min(ends.length, remote.partitions().size()); i++) {
-            Partition partition = LinkTopics.partition(local, i);
+            LinkedPartition partition = LinkTopics.partition(local, i);
             Range range = remote.partitions().get(i);
             String difference = knownDifference(partition, remote, ends[i], stored);
             if (difference != null) {
@@ -198,7 +199,7 @@ public final class LinkVerification {
                             new CopySide(partition),
                             Math.min(ends[i], range.end()),
                             isCompacted(local, remote),
-                            it -> promoted || hasExpired(local, it),
+                            it -> promoted || it.offset() < partition.sourceStart(),
                             PartitionComparison.MAX_SUSPECTS);
             try {
                 comparison.run();
@@ -240,15 +241,6 @@ public final class LinkVerification {
     private static boolean isCompacted(Topic local, RemoteTopic remote) {
         return (local.config("cleanup.policy") + remote.configs().get("cleanup.policy"))
                 .contains("compact");
-    }
-
-    /** Returns true if the copy's retention may have deleted a record. */
-    private boolean hasExpired(Topic local, SinkRecord record) {
-        long millis = Long.parseLong(local.config("retention.ms"));
-        return local.config("cleanup.policy").contains("delete")
-                && ((millis >= 0 && record.timestampMillis() <= clock.wallMillis() - millis)
-                        || !local.config("retention.bytes").equals("-1")
-                        || !local.config("retention.records").equals("-1"));
     }
 
     private void requireWanted() {

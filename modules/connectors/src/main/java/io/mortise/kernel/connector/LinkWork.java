@@ -139,6 +139,7 @@ final class LinkWork implements TaskThread.Work {
     /** Follows the source's topics, and lets the task read each partition from the log's end. */
     private void refresh() throws Exception {
         thread.call(promoted()::settle);
+        resumeRetentionOfRevertedTopics();
         long beforeMillis = wallMillis();
         List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
         List<String> warnings = new ArrayList<>();
@@ -163,6 +164,21 @@ final class LinkWork implements TaskThread.Work {
         thread.call(() -> promoted().refresh(remotes));
     }
 
+    /** The link owns a reverted topic only to keep producers out, so retention spares nothing. */
+    private void resumeRetentionOfRevertedTopics() {
+        for (Promotion mark : Promotion.all(store().all()).values()) {
+            Topic local = mark.local(group.services().topics(), group.definition());
+            if (local == null || mark.state() != PromotionState.REVERTED) {
+                continue;
+            }
+            for (int i = 0; i < local.partitionCount(); i++) {
+                if (local.partition(i) instanceof LinkedPartition partition) {
+                    partition.setSourceStart(Long.MAX_VALUE);
+                }
+            }
+        }
+    }
+
     private List<LinkTopics.Pair> follow(List<RemoteTopic> remotes, List<String> warnings)
             throws InterruptedException {
         List<LinkTopics.Pair> pairs = topics.follow(remotes, store().all(), warnings);
@@ -184,6 +200,7 @@ final class LinkWork implements TaskThread.Work {
             return null;
         }
         Range remote = pair.remote().partitions().get(index);
+        partition.setSourceStart(remote.start());
         var checkpoint =
                 known != null
                         ? known

@@ -62,6 +62,11 @@ final class LinkedLog {
         return end;
     }
 
+    /** Returns true if the source has records from an offset that the copy has deleted. */
+    boolean hasDeletedFrom(long offset) {
+        return Math.max(offset, partition.sourceStart()) < partition.logStartOffset();
+    }
+
     Cursor cursor() {
         return new Cursor(partition.topic().name(), partition.index(), end, checkpoint.text());
     }

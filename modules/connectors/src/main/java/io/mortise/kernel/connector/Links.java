@@ -43,7 +43,7 @@ public final class Links {
     public enum GroupState {
         /** It has the offsets that the source had at the last pass. */
         FOLLOWING,
-        /** An offset is beyond the copy, or could not be stored. */
+        /** An offset is outside the copy, or could not be stored. */
         WAITING,
         /** It has had a local member or commit, so the link leaves it alone. */
         MOVED

@@ -103,6 +103,11 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
     }
 
     @Override
+    public boolean selects(Settings settings, String topic) {
+        return RemoteTopics.selection(settings).test(topic);
+    }
+
+    @Override
     public List<String> groups(Settings settings) {
         return settings.list(GROUPS);
     }

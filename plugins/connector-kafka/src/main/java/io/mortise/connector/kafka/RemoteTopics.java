@@ -34,14 +34,22 @@ import java.util.regex.Pattern;
 final class RemoteTopics {
     private final Admin admin;
     private final List<String> names;
-    private final Pattern pattern;
+    private final Predicate<String> selection;
     private final List<String> excludedConfigs;
 
     RemoteTopics(Admin admin, Settings settings) {
         this.admin = admin;
         this.names = settings.list(KafkaSource.TOPICS);
-        this.pattern = Pattern.compile(settings.text(KafkaSource.PATTERN));
+        this.selection = selection(settings);
         this.excludedConfigs = settings.list(KafkaLink.EXCLUDED_CONFIGS);
+    }
+
+    /** Returns a filter for the topic names that a link's settings select. */
+    static Predicate<String> selection(Settings settings) {
+        List<String> names = settings.list(KafkaSource.TOPICS);
+        return names.isEmpty()
+                ? Pattern.compile(settings.text(KafkaSource.PATTERN)).asMatchPredicate()
+                : names::contains;
     }
 
     /** Returns the ids of the selected topics by name. Internal topics are never selected. */
@@ -49,7 +57,7 @@ final class RemoteTopics {
         Map<String, UUID> ids = new TreeMap<>();
         for (TopicListing topic : admin.listTopics().listings().get()) {
             String name = topic.name();
-            if (names.isEmpty() ? pattern.matcher(name).matches() : names.contains(name)) {
+            if (selection.test(name)) {
                 ids.put(name, uuid(topic.topicId()));
             }
         }

@@ -38,6 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Tag("system")
 @Tag("no-rerun")
 class KafkaLinkMoveTest extends LinkFixture {
+    private static final String KEEP_20_RECORDS = "{\"configs\": {\"retention.records\": \"20\"}}";
+
     @Test
     void aPromotionWaitsForTheSourceAndEndsTheFollowing() throws Exception {
         create("p.orders", 1, Map.of());
@@ -535,6 +537,100 @@ class KafkaLinkMoveTest extends LinkFixture {
             broker.request("POST", "/connectors/old/restart", null);
             awaitValues(broker, "w.small");
             complete(broker, "revert", "{}");
+        }
+    }
+
+    @Test
+    void theCopyKeepsWhatTheSourceHasAndNoGroupLosesUnreadRecords() throws Exception {
+        create("kept", 1, Map.of());
+        write("kept", 100);
+        commit(source, "slow", "kept", 10);
+        String retention = "logs: {retentionCheckSeconds: 1}";
+        try (var broker = ConnectorBroker.startWith(retention, data, PLUGIN)) {
+            link(
+                    broker,
+                    "kept",
+                    ", \"source.groups\": \"slow\", \"topic.configs.exclude\":"
+                            + " \"retention.records\"");
+            awaitEqual(broker, "kept");
+            broker.request("PATCH", "/topics/kept", KEEP_20_RECORDS);
+            awaitRetention(broker, "first");
+            assertThat(KafkaContent.of(broker.bootstrap(), "kept"))
+                    .startsWith("kept-0 from 0 to 100");
+        }
+        try (var broker = ConnectorBroker.startWith(retention, data, PLUGIN);
+                Admin local = admin(broker.bootstrap())) {
+            awaitRetention(broker, "second");
+            assertThat(KafkaContent.of(broker.bootstrap(), "kept"))
+                    .startsWith("kept-0 from 0 to 100");
+            trim("kept", 5);
+            assertThat(awaitEqual(broker, "kept")).startsWith("kept-0 from 5 to 100");
+            assertThat(verify(broker).path("state").asText()).isEqualTo("EQUAL");
+            assertThatThrownBy(() -> complete(broker, "promote", "{}"))
+                    .hasMessageContaining("group 'slow' has not read the offsets 10 to 79");
+
+            local.deleteRecords(
+                            Map.of(new TopicPartition("kept", 0), RecordsToDelete.beforeOffset(30)))
+                    .all()
+                    .get();
+            assertThat(
+                            broker.request("POST", "/connectors/old/sync", null)
+                                    .at("/groups/0/state")
+                                    .asText())
+                    .isEqualTo("WAITING");
+            awaitWarning(broker, "group 'slow' is at offset 10 of partition kept-0");
+            assertThat(verify(broker).path("state").asText()).isEqualTo("DIFFERENT");
+
+            commit(source, "slow", "kept", 80);
+            complete(broker, "promote", "{}");
+            awaitStart(broker, "kept", 80);
+        }
+    }
+
+    /** Waits until retention has trimmed a new topic that is not linked. */
+    private static void awaitRetention(ConnectorBroker broker, String topic) throws Exception {
+        broker.topic(topic, 1);
+        broker.request("PATCH", "/topics/" + topic, KEEP_20_RECORDS);
+        try (var producer = producer(broker.bootstrap(), Map.of())) {
+            send(producer, topic, 21);
+            awaitStart(broker, topic, 1);
+            send(producer, topic, 1); // The first check may not have reached all topics yet.
+            awaitStart(broker, topic, 2);
+        }
+    }
+
+    private static void awaitStart(ConnectorBroker broker, String topic, long start) {
+        String expected = "%s-0 from %d to".formatted(topic, start);
+        ConnectorBroker.await(
+                () -> KafkaContent.of(broker.bootstrap(), topic).getFirst().startsWith(expected),
+                () -> "retention does not reach " + expected);
+    }
+
+    @Test
+    void aReturnThatLeavesANewTopicBehindNeedsForce() throws Exception {
+        create("invoices", 1, Map.of());
+        try (var broker = ConnectorBroker.start(data, PLUGIN)) {
+            link(broker, "invoices.*", "");
+            awaitEqual(broker, "invoices");
+            complete(broker, "promote", "{'reverse': true}");
+            for (String topic : List.of("invoices-dlt", "invoices-empty", "unrelated")) {
+                broker.topic(topic, 1);
+            }
+            broker.produce("invoices-dlt", "k", "failed");
+            broker.produce("unrelated", "k", "v");
+
+            assertThatThrownBy(() -> complete(broker, "revert", "{}"))
+                    .hasMessageContaining("does not copy their records back: 'invoices-dlt'. With");
+            broker.produce("invoices", "k", "still writable");
+            assertThat(
+                            complete(broker, "revert", "{'topics': ['invoices']}")
+                                    .path("notes")
+                                    .toString())
+                    .contains("'invoices-dlt'");
+            assertThatThrownBy(() -> complete(broker, "revert", "{}"))
+                    .hasMessageContaining("'invoices-dlt'");
+            assertThat(complete(broker, "revert", "{'force': true}").path("notes").toString())
+                    .contains("'invoices-dlt': those records stay here");
         }
     }
 

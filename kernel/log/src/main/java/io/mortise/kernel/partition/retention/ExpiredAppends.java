@@ -32,6 +32,7 @@ public final class ExpiredAppends {
                 && nowMillis - timestamp > retentionMillis
                 && retentionMillis != warnedRetentionMillis
                 && settings.delete()
+                && settings.linkOwner() == null
                 && !settings.logAppendTime()
                 && !log.topic().internal()) {
             warnedRetentionMillis = retentionMillis;

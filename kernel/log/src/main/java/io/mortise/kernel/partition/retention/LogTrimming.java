@@ -60,6 +60,12 @@ public final class LogTrimming {
     private volatile long appliedStart;
 
     /**
+     * The start offset in the source of a linked partition. It is not stored: after a restart or a
+     * failover, retention deletes nothing until the link has reported it again.
+     */
+    private volatile long sourceStart;
+
+    /**
      * The input of the last {@link #shrink} that left nothing to do, so that it is not repeated.
      */
     private volatile @Nullable ShrinkInput shrunk;
@@ -118,6 +124,19 @@ public final class LogTrimming {
         return wanted <= chosen || !log.info().settings().defaultRetention()
                 ? wanted
                 : Math.max(chosen, backlog.allowed(wanted));
+    }
+
+    public long sourceStart() {
+        return sourceStart;
+    }
+
+    public void setSourceStart(long offset) {
+        sourceStart = offset;
+    }
+
+    /** Returns the start offset, at most {@code wanted}, that spares what a link's source has. */
+    private long sparingSource(long wanted) {
+        return log.info().settings().linkOwner() == null ? wanted : Math.min(wanted, sourceStart);
     }
 
     public RewriteGate rewrites() {
@@ -385,6 +404,20 @@ public final class LogTrimming {
      * would choose without the holds of queues and backups, or -1 if retention does not apply.
      */
     long deleteExpired(long nowMillis) {
+        long wanted = sparingSource(expiredEnd(nowMillis));
+        long offset = holds.allowed(wanted);
+        if (offset > log.logStartOffset()) {
+            LOG.debug("Retention advances the start offset of log {} to {}", id, offset);
+            advanceStart(offset, _ -> {});
+        }
+        return wanted;
+    }
+
+    /**
+     * Returns the start offset that retention would choose without holds and without a link, or -1
+     * if retention does not apply. May block.
+     */
+    public long expiredEnd(long nowMillis) {
         LogStorage open = log.storage();
         PartitionSettings settings = log.info().settings();
         if (open == null || !settings.delete()) {
@@ -400,11 +433,6 @@ public final class LogTrimming {
                             wanted,
                             Retention.newStart(
                                     extents, settings.withChosenRetention(), end, nowMillis));
-        }
-        long offset = holds.allowed(wanted);
-        if (offset > log.logStartOffset()) {
-            LOG.debug("Retention advances the start offset of log {} to {}", id, offset);
-            advanceStart(offset, _ -> {});
         }
         return wanted;
     }
@@ -438,8 +466,9 @@ public final class LogTrimming {
      * @param done as for {@link #advanceStart}
      */
     public void expireBelow(long wanted, Consumer<@Nullable Refusal> done) {
-        holds.rescue(wanted);
-        advanceStart(holds.allowed(wanted), done);
+        long offset = sparingSource(wanted);
+        holds.rescue(offset);
+        advanceStart(holds.allowed(offset), done);
     }
 
     /**

@@ -87,6 +87,8 @@ class KafkaLinkTest extends LinkFixture {
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
             link(broker, "compacted", "");
             ConnectorBroker.await(() -> latest(broker).size() == 7, () -> "no copy");
+            // Compaction spares the active segment, and the link does not copy this config.
+            broker.request("PATCH", "/topics/compacted", "{\"configs\": {\"segment.ms\": 100}}");
             write("compacted", 20);
             ConnectorBroker.await(() -> latest(broker).equals(latest(null)), () -> "no copy");
             try (var producer = producer(kafka.bootstrap(), Map.of("transactional.id", "gap"))) {

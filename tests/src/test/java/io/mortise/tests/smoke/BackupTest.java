@@ -302,12 +302,12 @@ class BackupTest {
     void aNewerVersionIsRefusedWithBothNumbers() throws Exception {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(backup));
         var crc = new CRC32C();
-        bytes.putInt(8, 7);
+        bytes.putInt(8, DataDirectory.FORMAT_VERSION + 1);
         crc.update(bytes.slice(0, 12));
         bytes.putInt(12, (int) crc.getValue());
         Path newer = Files.write(folder.resolve("newer.backup"), bytes.array());
         assertThatThrownBy(() -> EmbeddedBroker.verify(newer))
-                .hasMessageContaining("version 7")
+                .hasMessageContaining("version " + (DataDirectory.FORMAT_VERSION + 1))
                 .hasMessageContaining("understands " + DataDirectory.FORMAT_VERSION);
     }
 

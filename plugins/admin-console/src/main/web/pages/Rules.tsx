@@ -182,7 +182,7 @@ function AddRule({ open }: { open: boolean }) {
       patternType: patternType || undefined,
       host: host || undefined,
     };
-    await change("POST", "/rules", [...rules, rule]);
+    await change("POST", "/rules", rules.length ? [...rules, rule] : rule);
     return "Added the rule";
   };
   return (

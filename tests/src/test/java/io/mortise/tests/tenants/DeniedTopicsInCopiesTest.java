@@ -88,15 +88,14 @@ class DeniedTopicsInCopiesTest extends DenialFixture {
             for (String topic : copySecret(boss)) {
                 assertThat(call(boss, 200, "GET", "/messages?topic=" + topic, ""))
                         .contains("secret");
-                assertThat(call(bob, 200, "GET", "/messages?topic=" + topic, ""))
+                assertThat(call(bob, 403, "GET", "/messages?topic=" + topic, ""))
                         .doesNotContain("secret");
             }
             device.publish("payroll/end", "end");
             assertThat(device.receiveUntil("end")).containsExactly("end");
         }
-        assertThat(fetchFirst(bob, "amq.queue.log"))
-                .as("Kafka knows only whole topics")
-                .isEqualTo("secret");
+        assertThatThrownBy(() -> fetchFirst(bob, "amq.queue.log"))
+                .isInstanceOf(TopicAuthorizationException.class);
     }
 
     @Test

@@ -86,6 +86,11 @@ final class KeptOrder implements KeptFeature {
 
     @Override
     public void check() throws Exception {
+        // The fixture denies a part of a topic, which closes the topics that can hold its copies.
+        admin.call(
+                "POST",
+                "/rules",
+                Map.of("principal", "User:*", "patternType", "prefix", "pattern", "amq."));
         assertThat(
                         KafkaRead.all(broker.bootstrap(), FanoutQueues.TOPIC_PREFIX + "notices")
                                 .getLast()

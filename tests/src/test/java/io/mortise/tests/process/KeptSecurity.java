@@ -80,11 +80,6 @@ final class KeptSecurity implements KeptFeature {
 
     @Override
     public void check() throws Exception {
-        // The fixture denies a part of a topic, which closes the topics that can hold its copies.
-        http.call(
-                "POST",
-                "/rules",
-                Map.of("principal", "User:*", "patternType", "prefix", "pattern", "amq."));
         assertThat(auditEvents())
                 .anySatisfy(
                         event -> {

@@ -56,6 +56,17 @@ final class BacklogRetention implements BacklogReaders {
                     "Delete abandoned sessions and sinks, free disk space, or set a longer"
                             + " retention.ms or min.compaction.lag.ms");
 
+    private static final Finding.Kind NEAR_LIMIT =
+            new Finding.Kind(
+                    26,
+                    "backlog-near-limit",
+                    0,
+                    "Let the sessions and sinks catch up, delete abandoned ones, or set a longer"
+                            + " retention.ms or min.compaction.lag.ms");
+
+    /** How long a topic counts as near its limit after the last check that found it so. */
+    private static final long NEAR_LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final Topics topics;
     private final SessionRegistry sessions;
     private final QueueRegistry queues;
@@ -63,6 +74,7 @@ final class BacklogRetention implements BacklogReaders {
     private final Clock clock;
     private final Metrics.Counter droppedOffsets;
     private final Map<TopicId, Loss> losses = new ConcurrentHashMap<>();
+    private final Map<TopicId, Period> nearLimit = new ConcurrentHashMap<>();
 
     /** Null until the node's services have added their readers. */
     private volatile @Nullable List<TopicReaders> otherReaders;
@@ -73,6 +85,9 @@ final class BacklogRetention implements BacklogReaders {
             return new Loss(offsets + later.offsets, firstNanos, later.lastNanos);
         }
     }
+
+    /** The times of the first and the last check that found a topic near its limit. */
+    private record Period(long firstNanos, long lastNanos) {}
 
     BacklogRetention(
             Topics topics,
@@ -174,6 +189,16 @@ final class BacklogRetention implements BacklogReaders {
         }
     }
 
+    @Override
+    public void nearLimit(Partition partition) {
+        long now = clock.nanoTime();
+        nearLimit.values().removeIf(it -> now - it.lastNanos > NEAR_LIMIT_NANOS);
+        nearLimit.merge(
+                partition.topic().id(),
+                new Period(now, now),
+                (known, _) -> new Period(known.firstNanos, now));
+    }
+
     private void forgetOldLosses(long nowNanos) {
         losses.entrySet()
                 .removeIf(
@@ -182,26 +207,52 @@ final class BacklogRetention implements BacklogReaders {
                                         || topics.find(it.getKey()) == null);
     }
 
-    /** Returns the topics that have given up pending records during the last day. */
+    /**
+     * Returns the topics that have given up pending records during the last day, and those that are
+     * about to.
+     */
     Stream<Finding> findings() {
         long now = clock.nanoTime();
         forgetOldLosses(now);
-        return losses.entrySet().stream()
-                .flatMap(
-                        it ->
-                                Stream.ofNullable(topics.find(it.getKey()))
-                                        .map(topic -> finding(topic, it.getValue(), now)));
+        Stream.Builder<Finding> found = Stream.builder();
+        losses.forEach(
+                (id, loss) -> {
+                    String text =
+                            "sessions or sinks may have lost messages in %d offsets, because their"
+                                    + " backlog exceeded its limit or space was short";
+                    finding(DROPPED, id, text.formatted(loss.offsets), now - loss.firstNanos)
+                            .forEach(found);
+                });
+        nearLimit.forEach(
+                (id, period) -> {
+                    if (now - period.lastNanos <= NEAR_LIMIT_NANOS && !losses.containsKey(id)) {
+                        String text =
+                                "old messages are kept only for sessions or sinks, whose backlog"
+                                        + " exceeds half of its limit. At the limit, they lose the"
+                                        + " oldest messages";
+                        finding(NEAR_LIMIT, id, text, now - period.firstNanos).forEach(found);
+                    }
+                });
+        return found.build();
     }
 
-    private static Finding finding(Topic topic, Loss loss, long nowNanos) {
-        return new Finding(
-                DROPPED,
-                topic.tenant(),
-                topic.name(),
-                "sessions or sinks may have lost messages in %d offsets, because their backlog exceeded its limit or space was short"
-                        .formatted(loss.offsets),
-                Finding.link("topics", topic.name()),
-                nowNanos - loss.firstNanos,
-                call -> call.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
+    /** Returns the finding about a topic, or none if the topic was deleted. */
+    private Stream<Finding> finding(Finding.Kind kind, TopicId id, String text, long ageNanos) {
+        Topic topic = topics.find(id);
+        return topic == null
+                ? Stream.empty()
+                : Stream.of(
+                        new Finding(
+                                kind,
+                                topic.tenant(),
+                                topic.name(),
+                                text,
+                                Finding.link("topics", topic.name()),
+                                ageNanos,
+                                call ->
+                                        call.allows(
+                                                Operation.DESCRIBE,
+                                                ResourceType.TOPIC,
+                                                topic.name())));
     }
 }

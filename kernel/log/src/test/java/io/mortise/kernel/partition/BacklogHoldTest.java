@@ -24,6 +24,7 @@ final class BacklogHoldTest implements BacklogReaders {
     private long firstPending = 5;
     private long limitBytes = 1 << 30;
     private boolean fails;
+    private boolean nearLimit;
 
     BacklogHoldTest() {
         world.topic.with("retention.ms", "1000").defaulted.add("retention.ms");
@@ -64,6 +65,11 @@ final class BacklogHoldTest implements BacklogReaders {
         overtaken.add(from + "-" + end);
     }
 
+    @Override
+    public void nearLimit(Partition partition) {
+        nearLimit = true;
+    }
+
     private long startAfterACheck() {
         world.scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(31));
         world.settle();
@@ -75,6 +81,18 @@ final class BacklogHoldTest implements BacklogReaders {
         assertThat(startAfterACheck()).isEqualTo(5);
         firstPending = Long.MAX_VALUE;
         assertThat(startAfterACheck()).isEqualTo(30);
+        assertThat(overtaken).isEmpty();
+    }
+
+    @Test
+    void aBacklogAboveHalfOfTheLimitIsReportedBeforeAnyLoss() {
+        assertThat(startAfterACheck()).isEqualTo(5);
+        assertThat(nearLimit).isFalse();
+
+        limitBytes = log.sizeInBytes() * world.topic.partitionCount();
+
+        assertThat(startAfterACheck()).isEqualTo(5);
+        assertThat(nearLimit).isTrue();
         assertThat(overtaken).isEmpty();
     }
 

@@ -36,4 +36,7 @@ public interface BacklogReaders {
 
     /** Called when a range with pending records is given up, because of the limit or the disk. */
     void overtaken(Partition partition, long from, long end);
+
+    /** Called at each check while a log spares pending records that exceed half of its limit. */
+    void nearLimit(Partition partition);
 }

@@ -89,9 +89,13 @@ public final class BacklogHold {
      * @return true if the cleared offset has advanced
      */
     public boolean settle(Request request, @Nullable Need need, BacklogReaders backlogs) {
-        long floor = floor(request.end(), limitBytes(backlogs));
+        long limitBytes = limitBytes(backlogs);
+        long floor = floor(request.end(), limitBytes);
+        // Newer records count too, because the hold will have to keep them as well.
+        long halfFloor = floor(Long.MAX_VALUE, limitBytes / 2);
         long from;
         boolean overtakes;
+        boolean nearLimit;
         synchronized (this) {
             if (need != null) {
                 cleared = Math.max(cleared, need.offset());
@@ -100,10 +104,13 @@ public final class BacklogHold {
             from = cleared;
             overtakes = pending && floor > from;
             pending &= !overtakes;
+            nearLimit = pending && halfFloor > from;
             cleared = Math.max(from, floor);
         }
         if (overtakes) {
             backlogs.overtaken(partition, from, floor);
+        } else if (nearLimit) {
+            backlogs.nearLimit(partition);
         }
         return Math.max(from, floor) > request.from();
     }

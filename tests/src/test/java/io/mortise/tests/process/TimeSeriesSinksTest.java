@@ -253,6 +253,20 @@ class TimeSeriesSinksTest {
     }
 
     @Test
+    void clickHouseRejectsARowThatFailsWithAnUnknownCode() throws Exception {
+        clickHouse.execute(
+                "CREATE TABLE means (n UInt8, mean UInt8 MATERIALIZED intDiv(8, n)) ENGINE ="
+                        + " MergeTree ORDER BY n");
+        List<String> values = List.of("{\"n\": 1}", "{\"n\": 0}", "{\"n\": 2}", "{\"n\": 4}");
+
+        carry("means", values, toClickHouse("table", "means"));
+
+        assertThat(deadLetters("means")).containsExactly(values.get(1));
+        assertThat(sorted(clickHouse.select("SELECT n FROM means"), 0))
+                .containsExactly("[1]", "[2]", "[4]");
+    }
+
+    @Test
     void clickHouseStoresTheRecordsTimeAndIgnoresUnknownMembersOnRequest() throws Exception {
         clickHouse.execute("CREATE TABLE loose (n UInt8, ms Int64) ENGINE = MergeTree ORDER BY n");
         carry(

@@ -128,6 +128,7 @@ class DatabaseSinksTest {
                     """
                     influx     | 422 | failure writing points to database: partial write | true
                     influx     | 400 | parsing failed for write_lp endpoint              | true
+                    influx     | 400 | dml handler error: schema conflict: table plant   | true
                     influx     | 413 | too large                                         | true
                     influx     | 400 | something new                                     | false
                     influx     | 500 | partial write: timeout                            | false
@@ -142,7 +143,7 @@ class DatabaseSinksTest {
                     clickhouse | 200 | <html>Sign in</html>                              | false
                     clickhouse | 400 | Bad Request                                       | false
                     """)
-    void onlyKnownFailuresRejectARecord(String type, int code, String text, boolean rejected)
+    void onlyKnownFailuresRejectARecordAtOnce(String type, int code, String text, boolean rejected)
             throws Exception {
         status = code;
         answer = text;
@@ -156,6 +157,21 @@ class DatabaseSinksTest {
                 assertThatThrownBy(() -> run.put(1)).isInstanceOf(RetriableException.class);
             }
             assertThat(run.rejected()).hasSize(rejected ? 1 : 0);
+        }
+    }
+
+    @Test
+    void clickHouseInsertsTheValidRowsOfABatchTogether() throws Exception {
+        description = "v\tUInt8\t\t\n";
+        try (var harness = harness("clickhouse");
+                SinkRun run = harness.task()) {
+            for (int i = 0; i < 100; i++) {
+                append(harness, i, "{\"v\": " + (i % 10 == 3 ? 300 : i) + "}");
+            }
+            run.start();
+            run.put(100);
+            assertThat(run.rejected()).hasSize(10);
+            assertThat(writes).map(it -> it.body().lines().count()).containsExactly(90L);
         }
     }
 

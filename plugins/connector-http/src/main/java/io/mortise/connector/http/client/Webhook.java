@@ -203,7 +203,8 @@ public final class Webhook implements AutoCloseable {
                 : new WebhookResponse(
                         answer.meaning(),
                         answer.waitMillis(),
-                        answer.text().replace(credentials, HIDDEN).replace(token, HIDDEN));
+                        answer.text().replace(credentials, HIDDEN).replace(token, HIDDEN),
+                        false);
     }
 
     /** A request in flight. */

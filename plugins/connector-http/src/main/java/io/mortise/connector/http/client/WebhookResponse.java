@@ -15,8 +15,9 @@ import java.time.format.DateTimeParseException;
  *
  * @param waitMillis the delay that the server requests with Retry-After, or 0
  * @param text a description for error messages, with the status code and the start of the body
+ * @param unexplained true if the meaning is LATER, but the content could also be the cause
  */
-public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
+public record WebhookResponse(Meaning meaning, long waitMillis, String text, boolean unexplained) {
     private static final int SHOWN = 200;
     private static final long LONGEST_WAIT_MILLIS = 3_600_000;
 
@@ -33,7 +34,12 @@ public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
 
     /** Returns a copy with another meaning, for a server whose status codes are not sufficient. */
     public WebhookResponse as(Meaning other) {
-        return new WebhookResponse(other, waitMillis, text);
+        return new WebhookResponse(other, waitMillis, text, false);
+    }
+
+    /** Returns a copy for an error that could have been caused by the server or by the content. */
+    public WebhookResponse asUnexplained() {
+        return new WebhookResponse(Meaning.LATER, waitMillis, text, waitMillis == 0);
     }
 
     static WebhookResponse of(HttpResponse<byte[]> response, Instant now) {
@@ -51,7 +57,7 @@ public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
                                 : ": " + body.substring(0, Math.min(SHOWN, body.length())));
         long wait =
                 response.headers().firstValue("retry-after").map(it -> wait(it, now)).orElse(0L);
-        return new WebhookResponse(meaning(status), wait, text);
+        return new WebhookResponse(meaning(status), wait, text, status == 500 && wait == 0);
     }
 
     private static Meaning meaning(int status) {

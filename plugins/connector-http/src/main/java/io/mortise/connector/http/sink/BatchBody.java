@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 
+import io.mortise.spi.connector.RecordTarget.Part;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
@@ -68,7 +70,7 @@ enum BatchBody {
     }
 
     /** Builds the body from the results of {@link #part}. */
-    byte[] of(List<Destination.Row> rows) {
+    byte[] of(List<Part> rows) {
         var body = new ByteArrayOutputStream();
         body.writeBytes(begin);
         for (int i = 0; i < rows.size(); i++) {

@@ -13,6 +13,7 @@ import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.WebhookResponse.Meaning;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.mapping.StrictUtf8;
+import io.mortise.spi.connector.RecordTarget.Part;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.TaskContext;
@@ -44,7 +45,9 @@ final class ClickHouseDestination implements Destination {
 
     /** The codes for a value that cannot be parsed, does not fit, or violates a constraint. */
     private static final Set<Integer> INVALID_ROW =
-            Set.of(6, 25, 26, 27, 38, 41, 69, 72, 117, 130, 131, 321, 349, 376, 407, 441, 467, 469);
+            Set.of(
+                    6, 25, 26, 27, 38, 41, 69, 72, 117, 130, 131, 190, 321, 349, 376, 407, 441, 467,
+                    469);
 
     /** The codes that blame a row only if the message names the member that was being read. */
     private static final Set<Integer> INVALID_MEMBER =
@@ -54,6 +57,12 @@ final class ClickHouseDestination implements Destination {
     private static final Set<Integer> MISCONFIGURED =
             Set.of(60, 81, 192, 193, 194, 195, 291, 497, 516);
 
+    /** The codes for time-outs, exhausted resources and unavailable replicas. */
+    private static final Set<Integer> UNAVAILABLE =
+            Set.of(
+                    159, 164, 202, 203, 209, 210, 225, 241, 242, 243, 252, 279, 285, 286, 319, 394,
+                    425, 999);
+
     private static final int TOO_MANY_PARTS = 252;
     private static final int MAX_RESULT_BYTES = 16 << 20;
 
@@ -61,8 +70,14 @@ final class ClickHouseDestination implements Destination {
     private final Settings settings;
     private final String table;
 
-    /** The query settings that the server knows, or null if it must be asked for them. */
-    private @Nullable Map<String, String> supported;
+    /** The query settings that the server knows. */
+    private Map<String, String> known = Map.of();
+
+    /** False after a failure, because another version of the server may answer then. */
+    private boolean knowsServer;
+
+    /** The table's columns as of the current batch, or null before the first one. */
+    private @Nullable ClickHouseColumns columns;
 
     ClickHouseDestination(TaskContext context) {
         this.context = context;
@@ -81,10 +96,22 @@ final class ClickHouseDestination implements Destination {
         return DatabaseSink.clientSettings(settings);
     }
 
-    /** Requires exactly one object, so that no value can merge with or add to other rows. */
     @Override
     public byte[] encode(SinkRecord record) throws RecordMappingException {
-        byte[] value = record.value();
+        byte[] row = requireObject(record.value());
+        try {
+            String violation = columns == null ? null : columns.violation(row);
+            if (violation != null) {
+                throw new RecordMappingException(violation);
+            }
+        } catch (IOException malformed) {
+            throw new RecordMappingException("the value is not valid JSON");
+        }
+        return row;
+    }
+
+    /** Requires exactly one object, so that no value can merge with or add to other rows. */
+    private static byte[] requireObject(byte @Nullable [] value) throws RecordMappingException {
         if (value == null) {
             throw new RecordMappingException("the record has no value");
         }
@@ -103,10 +130,10 @@ final class ClickHouseDestination implements Destination {
     }
 
     @Override
-    public WebhookResponse send(Webhook client, List<Row> rows) throws Exception {
-        Map<String, String> known = supported;
-        supported = null; // After a failure, another version of the server may answer.
-        if (known == null) {
+    public @Nullable WebhookResponse prepare(Webhook client) throws Exception {
+        boolean knewServer = knowsServer;
+        knowsServer = false;
+        if (!knewServer) {
             known = querySettings();
             HttpResponse<byte[]> names = query(client, selectNames(known.keySet()));
             if (!succeeded(names)) {
@@ -114,23 +141,23 @@ final class ClickHouseDestination implements Destination {
             }
             known.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
         }
-        // The table can be altered between two inserts.
+        // The table can be altered between two batches.
         HttpResponse<byte[]> description =
                 query(client, "DESCRIBE TABLE " + table + " FORMAT TabSeparated");
         if (!succeeded(description)) {
             return failedQuery(client, description);
         }
         // A server that is recent enough to know the token also reads digits in text as seconds.
-        var columns =
+        columns =
                 new ClickHouseColumns(
                         new String(description.body(), UTF_8), known.containsKey(TOKEN));
-        for (Row row : rows) {
-            String violation = columns.violation(row.bytes());
-            if (violation != null) {
-                supported = known;
-                return new WebhookResponse(Meaning.INVALID, 0, violation);
-            }
-        }
+        knowsServer = true;
+        return null;
+    }
+
+    @Override
+    public WebhookResponse send(Webhook client, List<Part> rows) throws Exception {
+        knowsServer = false;
         byte[] body = Destination.lines(rows);
         Map<String, String> parameters = new HashMap<>(known);
         parameters.put("query", "INSERT INTO " + table + " FORMAT JSONEachRow");
@@ -147,10 +174,12 @@ final class ClickHouseDestination implements Destination {
                 succeeded(response) && response.body().length == 0
                         ? Meaning.TAKEN
                         : failure(client, response);
-        if (meaning == Meaning.TAKEN || meaning == Meaning.INVALID) {
-            supported = known;
-        }
-        return client.classify(response).as(meaning);
+        knowsServer = meaning == Meaning.TAKEN || meaning == Meaning.INVALID;
+        WebhookResponse answer = client.classify(response);
+        int code = errorCode(response);
+        return meaning == Meaning.LATER && code != 0 && !UNAVAILABLE.contains(code)
+                ? answer.asUnexplained()
+                : answer.as(meaning);
     }
 
     /** Overrides the settings with which a user's profile could lose rows without an error. */
@@ -190,12 +219,12 @@ final class ClickHouseDestination implements Destination {
      * distinguish equal readings. The timestamps and the body distinguish records that reuse the
      * offsets of lost ones.
      */
-    private String token(List<Row> rows, byte[] body) throws NoSuchAlgorithmException {
+    private String token(List<Part> rows, byte[] body) throws NoSuchAlgorithmException {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         digest.update(context.qualifiedName().getBytes(UTF_8));
         ByteBuffer position = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES);
         String topic = "";
-        for (Row row : rows) {
+        for (Part row : rows) {
             SinkRecord record = row.record();
             if (!record.topic().equals(topic)) {
                 topic = record.topic();

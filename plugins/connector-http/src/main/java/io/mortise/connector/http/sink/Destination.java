@@ -5,8 +5,11 @@ package io.mortise.connector.http.sink;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.RecordTarget.Part;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -15,10 +18,6 @@ import java.util.List;
 interface Destination {
     /** The size at which a request to a database is sent. InfluxDB 3 accepts 10 MB by default. */
     int FULL_REQUEST_BYTES = 8 << 20;
-
-    /** A record and its part of a request body. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Row(SinkRecord record, byte[] bytes) {}
 
     /** Returns the settings for the {@link Webhook} that sends the requests. */
     Settings clientSettings();
@@ -35,15 +34,30 @@ interface Destination {
         return bytes >= FULL_REQUEST_BYTES;
     }
 
-    /** Sends one request. If the response is INVALID, the task sends the rows again in halves. */
-    WebhookResponse send(Webhook client, List<Row> rows) throws Exception;
+    /**
+     * Asks the server for what {@link #encode} needs. Called before each batch.
+     *
+     * @return the response if it has failed, or null
+     */
+    default @Nullable WebhookResponse prepare(Webhook client) throws Exception {
+        return null;
+    }
+
+    /** Returns true if a repeated record only overwrites itself. */
+    default boolean isIdempotent() {
+        return false;
+    }
+
+    /** Sends one request. */
+    WebhookResponse send(Webhook client, List<Part> rows) throws Exception;
 
     /** Returns a body that has each row on its own line. */
-    static byte[] lines(List<Row> rows) {
+    static byte[] lines(List<Part> rows) {
         var body =
-                new ByteArrayOutputStream(rows.stream().mapToInt(it -> it.bytes.length + 1).sum());
-        for (Row row : rows) {
-            body.writeBytes(row.bytes);
+                new ByteArrayOutputStream(
+                        rows.stream().mapToInt(it -> it.bytes().length + 1).sum());
+        for (Part row : rows) {
+            body.writeBytes(row.bytes());
             body.write('\n');
         }
         return body.toByteArray();

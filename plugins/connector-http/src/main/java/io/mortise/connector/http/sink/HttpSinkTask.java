@@ -4,11 +4,11 @@ package io.mortise.connector.http.sink;
 
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
-import io.mortise.connector.http.sink.Destination.Row;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.connector.PartialWriteException;
+import io.mortise.spi.connector.RecordTarget;
+import io.mortise.spi.connector.RecordWriter;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -20,29 +20,26 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** Sends records in order, with one record or one batch per request. */
-final class HttpSinkTask implements SinkTask {
+final class HttpSinkTask implements SinkTask, RecordTarget {
     private final TaskContext context;
     private final Clock clock;
     private final Destination destination;
-    private final boolean tolerant;
+    private final RecordWriter writer;
     private @Nullable Webhook webhook;
 
     /** The earliest time for the next request, from the server's Retry-After header. */
     private long notBeforeMillis;
 
-    /** The number of records of the current batch that were delivered or rejected. */
-    private int completed;
-
     HttpSinkTask(TaskContext context, Destination destination) {
         this.context = context;
         this.clock = context.plugin().clock();
         this.destination = destination;
-        this.tolerant = context.settings().text("errors.tolerance").equals("all");
+        this.writer = new RecordWriter(context.settings(), this);
     }
 
     @Override
@@ -61,44 +58,44 @@ final class HttpSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
-        completed = 0;
+        Refusal refusal = exchange(() -> destination.prepare(open()));
+        if (refusal != null) {
+            throw new RetriableException(refusal.answer(), null);
+        }
+        writer.write(records, rejections);
+    }
+
+    @Override
+    public byte[] encode(SinkRecord record) throws RejectedRecordException {
         try {
-            deliver(records, rejections);
-        } catch (RetriableException | InterruptedException e) {
-            throw completed == 0 ? e : new PartialWriteException(records.get(completed), e);
+            return destination.encode(record);
+        } catch (RecordMappingException invalid) {
+            throw new RejectedRecordException(
+                    new RejectedRecord(record, String.valueOf(invalid.getMessage())));
         }
     }
 
-    private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
-        List<Row> batch = new ArrayList<>();
-        long bytes = 0;
-        for (SinkRecord record : records) {
-            try {
-                byte[] encoded = destination.encode(record);
-                bytes = (batch.isEmpty() ? 0 : bytes) + encoded.length;
-                batch.add(new Row(record, encoded));
-            } catch (RecordMappingException invalid) {
-                sendAll(batch, rejections);
-                reject(record, invalid.getMessage(), rejections);
-            }
-            if (destination.isFull(bytes)) {
-                sendAll(batch, rejections);
-            }
-        }
-        sendAll(batch, rejections);
+    @Override
+    public boolean isFull(long bytes) {
+        return destination.isFull(bytes);
     }
 
-    private void sendAll(List<Row> batch, Rejections rejections) throws Exception {
-        if (!batch.isEmpty()) {
-            send(List.copyOf(batch), rejections);
-            batch.clear();
-        }
+    @Override
+    public boolean allowsProbes() {
+        return destination.isIdempotent();
     }
 
-    private void send(List<Row> records, Rejections rejections) throws Exception {
+    @Override
+    public @Nullable Refusal send(List<Part> parts) throws Exception {
+        return exchange(() -> destination.send(open(), parts));
+    }
+
+    /** Sends a request, and returns null if it succeeds or has no response to report. */
+    private @Nullable Refusal exchange(Callable<@Nullable WebhookResponse> request)
+            throws Exception {
         WebhookResponse answer;
         try {
-            answer = destination.send(open(), records);
+            answer = request.call();
         } catch (ProtocolException garbage) {
             throw new RetriableException(
                     "the response from "
@@ -109,39 +106,21 @@ final class HttpSinkTask implements SinkTask {
             throw new RetriableException(
                     "no answer from " + context.settings().text("url") + ": " + lost, lost);
         }
-        switch (answer.meaning()) {
-            case TAKEN -> completed += records.size();
+        if (answer == null) {
+            return null;
+        }
+        return switch (answer.meaning()) {
+            case TAKEN -> null;
+            case INVALID -> new Refusal(answer.text(), true);
+            case MISCONFIGURED -> throw new RefusedException(Reason.INVALID_CONFIG, answer.text());
             case LATER -> {
+                if (answer.unexplained()) {
+                    yield new Refusal(answer.text(), false);
+                }
                 notBeforeMillis = clock.wallMillis() + answer.waitMillis();
                 throw new RetriableException(answer.text(), null);
             }
-            case INVALID -> {
-                if (records.size() == 1) {
-                    reject(records.getFirst().record(), answer.text(), rejections);
-                } else { // bisect the batch to find the rejected record
-                    int half = records.size() / 2;
-                    send(records.subList(0, half), rejections);
-                    send(records.subList(half, records.size()), rejections);
-                }
-            }
-            case MISCONFIGURED -> {
-                if (completed > 0) {
-                    // Store the progress first. The next attempt fails at its first record.
-                    throw new RetriableException(answer.text(), null);
-                }
-                throw new RefusedException(Reason.INVALID_CONFIG, answer.text());
-            }
-        }
-    }
-
-    private void reject(SinkRecord record, String why, Rejections rejections)
-            throws RejectedRecordException {
-        var rejected = new RejectedRecord(record, why);
-        if (!tolerant) {
-            throw new RejectedRecordException(rejected);
-        }
-        rejections.add(List.of(rejected));
-        completed++;
+        };
     }
 
     private Webhook open() {

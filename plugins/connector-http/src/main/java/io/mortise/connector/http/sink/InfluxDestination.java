@@ -8,6 +8,7 @@ import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.WebhookResponse.Meaning;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.RecordTarget.Part;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 
@@ -28,8 +29,9 @@ final class InfluxDestination implements Destination {
     /** The messages with which InfluxDB 1, 2 and 3 blame a point, and not the request. */
     private static final Pattern INVALID_POINT =
             Pattern.compile(
-                    "partial write|unable to parse|parsing failed|line protocol|field type conflict"
-                            + "|beyond retention policy|outside of the retention period");
+                    "partial write|unable to parse|parsing failed|line protocol|field type"
+                            + " conflict|schema conflict|beyond retention policy|outside of the"
+                            + " retention period");
 
     private final Settings settings;
     private final LineProtocol protocol;
@@ -70,21 +72,26 @@ final class InfluxDestination implements Destination {
     }
 
     @Override
-    public WebhookResponse send(Webhook client, List<Row> rows) throws Exception {
+    public WebhookResponse send(Webhook client, List<Part> rows) throws Exception {
         HttpResponse<byte[]> response = client.post(url, Destination.lines(rows));
         WebhookResponse answer = client.classify(response);
-        boolean unknown =
-                switch (answer.meaning()) {
-                    // InfluxDB answers 204. A page with status 200 comes from another server.
-                    case TAKEN -> response.body().length > 0;
-                    case INVALID ->
-                            response.statusCode() != 413
-                                    && !INVALID_POINT
+        return switch (answer.meaning()) {
+            // InfluxDB answers 204. A page with status 200 comes from another server.
+            case TAKEN -> response.body().length > 0 ? answer.as(Meaning.LATER) : answer;
+            case INVALID ->
+                    response.statusCode() == 413
+                                    || INVALID_POINT
                                             .matcher(new String(response.body(), UTF_8))
-                                            .find();
-                    case LATER, MISCONFIGURED -> false;
-                };
-        return unknown ? answer.as(Meaning.LATER) : answer;
+                                            .find()
+                            ? answer
+                            : answer.asUnexplained();
+            case LATER, MISCONFIGURED -> answer;
+        };
+    }
+
+    @Override
+    public boolean isIdempotent() {
+        return true;
     }
 
     /** Writes no points. Some versions answer that with 400, after they have checked the login. */

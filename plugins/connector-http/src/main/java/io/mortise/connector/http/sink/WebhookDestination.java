@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.RecordTarget.Part;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.TaskContext;
@@ -45,7 +46,7 @@ final class WebhookDestination implements Destination {
     }
 
     @Override
-    public WebhookResponse send(Webhook client, List<Row> rows) throws Exception {
+    public WebhookResponse send(Webhook client, List<Part> rows) throws Exception {
         SinkRecord first = rows.getFirst().record();
         String id =
                 "%s-%s-%d-%d"

@@ -13,7 +13,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
-import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.RecordTarget;
+import io.mortise.spi.connector.RecordWriter;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -23,13 +24,18 @@ import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.EOFException;
+import java.io.InterruptedIOException;
 import java.math.BigDecimal;
+import java.net.SocketException;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,7 +44,7 @@ import java.util.regex.Pattern;
  * because headers choose the file, recipient or operation of many components.
  */
 final class KameletSink extends KameletConnector implements SinkConnector {
-    /** Keeps batches short, because a failure repeats the whole batch. */
+    /** Keeps batches short, because a crash repeats the whole batch. */
     private static final long MAX_BATCH_BYTES = 16 << 10;
 
     private static final Pattern PARAMETER = Pattern.compile(":@(\\w+)");
@@ -65,18 +71,14 @@ final class KameletSink extends KameletConnector implements SinkConnector {
         return new Task(context);
     }
 
-    private final class Task implements SinkTask {
+    private final class Task implements SinkTask, RecordTarget {
         private final TaskContext context;
+        private final RecordWriter writer;
         private @Nullable CamelRoute route;
-
-        /**
-         * How many records of a failed batch are still to be sent in batches of one. Otherwise each
-         * retry of a record would repeat the records before it.
-         */
-        private int singleRecords;
 
         Task(TaskContext context) {
             this.context = context;
+            this.writer = new RecordWriter(context.settings(), this);
         }
 
         @Override
@@ -88,29 +90,44 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         @Override
         public long maxBatchBytes() {
-            return singleRecords > 0 ? 1 : MAX_BATCH_BYTES;
+            return writer.hasSuspect() ? Long.MAX_VALUE : MAX_BATCH_BYTES;
         }
 
         @Override
         public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
-            singleRecords = Math.max(singleRecords, records.size());
-            for (SinkRecord record : records) {
-                String refusal = send(record);
-                if (refusal == null) {
-                    continue;
+            writer.write(records, rejections);
+        }
+
+        @Override
+        public byte[] encode(SinkRecord record) {
+            return requireNonNullElse(record.value(), new byte[0]);
+        }
+
+        @Override
+        public boolean isFull(long bytes) {
+            return true;
+        }
+
+        @Override
+        public boolean allowsProbes() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Refusal send(List<Part> parts) throws Exception {
+            try {
+                String why = send(parts.getFirst().record(), parts.getFirst().bytes());
+                return why == null ? null : new Refusal(why, true);
+            } catch (RetriableException failed) {
+                if (isAboutConnection(failed)) {
+                    throw failed;
                 }
-                var rejected = new RejectedRecord(record, refusal);
-                if (!context.settings().text("errors.tolerance").equalsIgnoreCase("all")) {
-                    throw new RejectedRecordException(rejected);
-                }
-                rejections.add(List.of(rejected));
+                return new Refusal(String.valueOf(failed.getMessage()), false);
             }
-            singleRecords -= records.size();
         }
 
         /** Returns why the record can never be sent, or null if it was sent. */
-        private @Nullable String send(SinkRecord record) throws Exception {
-            byte[] value = requireNonNullElse(record.value(), new byte[0]);
+        private @Nullable String send(SinkRecord record, byte[] value) throws Exception {
             String form = kamelet.review("body").asText("bytes");
             String text = form.equals("bytes") ? null : text(value);
             if (text == null && !form.endsWith("bytes")) {
@@ -184,6 +201,19 @@ final class KameletSink extends KameletConnector implements SinkConnector {
         public void close() {
             stop();
         }
+    }
+
+    private static boolean isAboutConnection(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketException
+                    || cause instanceof UnknownHostException
+                    || cause instanceof InterruptedIOException
+                    || cause instanceof EOFException
+                    || cause instanceof TimeoutException) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static @Nullable String text(byte[] value) {

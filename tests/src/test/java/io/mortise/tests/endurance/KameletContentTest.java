@@ -6,6 +6,7 @@ import static io.mortise.tests.endurance.KameletExamplesTest.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Kamelets carry unusual files, messages and values unchanged, or refuse them. */
 @Tag("deep")
@@ -134,14 +136,7 @@ class KameletContentTest {
         broker.request("POST", "/topics", Map.of("name", "back", "partitions", 1));
         broker.request(
                 "POST", "/connectors", Map.of("name", "t", "plugin", HOST, "settings", source));
-        for (Instant deadline = deadline();
-                !status(broker)
-                        .path("lastError")
-                        .asText()
-                        .contains("cannot open the folder " + path); ) {
-            assertThat(Instant.now()).as("%s", status(broker)).isBefore(deadline);
-            Thread.sleep(100);
-        }
+        awaitMissingFolder(broker, path);
         assertThat(server.folder.resolve("absolute")).doesNotExist();
 
         broker.request("POST", "/topics", Map.of("name", "out", "partitions", 1));
@@ -150,14 +145,27 @@ class KameletContentTest {
                 "POST",
                 "/connectors",
                 Map.of("name", "out", "plugin", HOST, "topics", List.of("out"), "settings", sink));
-        for (Instant deadline = deadline(); status(broker).path("written").asInt() == 0; ) {
-            assertThat(Instant.now()).as("%s", status(broker)).isBefore(deadline);
-            Thread.sleep(100);
-        }
+        awaitStatus(broker, "the file", it -> it.path("written").asInt() > 0);
         assertThat(broker.consume("back")).containsExactly("invoice");
         Await.until(
                 "the deletion",
                 () -> server.folder.resolve("absolute").toFile().list().length == 0);
+
+        Files.delete(server.folder.resolve("absolute"));
+        awaitMissingFolder(broker, path);
+    }
+
+    private static void awaitMissingFolder(PackagedBroker broker, String path) {
+        String error = "cannot open the folder " + path;
+        awaitStatus(broker, error, it -> it.path("lastError").asText().contains(error));
+    }
+
+    private static void awaitStatus(PackagedBroker broker, String what, Predicate<JsonNode> test) {
+        try {
+            Await.until(what, Duration.ofMillis(100), () -> test.test(status(broker)));
+        } catch (AssertionError timeout) {
+            throw new AssertionError(status(broker).toString(), timeout);
+        }
     }
 
     /** The name has the escapes of printf, so that the JVM's locale does not matter. */
@@ -282,11 +290,12 @@ class KameletContentTest {
             assertThatThrownBy(() -> createSink(broker, server, "':@id'"))
                     .hasMessageContaining("query");
             createSink(broker, server, "'a@b.c'");
-            Instant deadline = deadline();
-            while (status(broker).path("attempts").asInt() < 5) {
-                assertThat(Instant.now()).as("%s", status(broker)).isBefore(deadline);
-                Thread.sleep(100);
-            }
+            awaitStatus(broker, "five attempts", it -> it.path("attempts").asInt() >= 5);
+            assertThat(status(broker).path("rejected").asInt()).isEqualTo(2);
+
+            // A later row shows that the server refuses only the last one.
+            broker.produce("t", List.of(row.formatted(7)));
+            awaitStatus(broker, "three rows", it -> it.path("written").asInt() == 3);
             List<String> rows = new ArrayList<>();
             try (var found =
                     sql.executeQuery("SELECT concat(id, ' ', d::string, ' ', f, ' ', s) FROM t")) {
@@ -296,14 +305,17 @@ class KameletContentTest {
             }
             assertThat(rows)
                     .as("%s", status(broker))
-                    .containsOnly("4 12345678901234567.89 0.1 a@b.c", "5 1000.00 1.5E-9 a@b.c")
-                    .hasSizeLessThan(5); // each at most twice
-            assertThat(status(broker).path("rejected").asInt()).isGreaterThanOrEqualTo(2);
+                    .containsExactlyInAnyOrder(
+                            "4 12345678901234567.89 0.1 a@b.c",
+                            "5 1000.00 1.5E-9 a@b.c",
+                            "7 12345678901234567.89 0.1 a@b.c");
+            assertThat(status(broker).path("rejected").asInt()).isEqualTo(3);
         }
     }
 
-    private static JsonNode status(PackagedBroker broker) throws Exception {
-        return broker.request("GET", "/connectors/t", null).path("status");
+    private static JsonNode status(PackagedBroker broker) {
+        return assertDoesNotThrow(() -> broker.request("GET", "/connectors/t", null))
+                .path("status");
     }
 
     private static void createSink(PackagedBroker broker, QuestDbSystem server, String literal)

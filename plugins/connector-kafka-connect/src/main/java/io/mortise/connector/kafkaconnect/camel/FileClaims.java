@@ -5,6 +5,8 @@ package io.mortise.connector.kafkaconnect.camel;
 import static io.mortise.connector.kafkaconnect.camel.Reflection.call;
 import static io.mortise.connector.kafkaconnect.camel.Reflection.get;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.connector.kafkaconnect.task.Failures;
 import io.mortise.spi.runtime.Clock;
 
@@ -47,6 +49,7 @@ final class FileClaims implements Reflection.Methods {
     private static final Pattern UNSAFE = Pattern.compile("[\\\\/*?\\x{FFFD}]");
 
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FOLDER_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Ten times the files of one poll, so that only files that have disappeared are forgotten. */
     private static final int MAX_SIGHTINGS = 10_000;
@@ -63,6 +66,11 @@ final class FileClaims implements Reflection.Methods {
 
     /** The original names of the files that an earlier run claimed. Null until they are listed. */
     private @Nullable Set<String> unfinished;
+
+    /** The consumer's connection to the server. Null until the consumer starts. */
+    private @Nullable Object consumerOperations;
+
+    private long folderCheckedNanos;
 
     FileClaims(CompletableFuture<Exception> failure, RandomGenerator random, Clock clock) {
         this.clock = clock;
@@ -88,9 +96,38 @@ final class FileClaims implements Reflection.Methods {
 
     /** Runs before the consumer connects. FTP would list a missing folder as an empty one. */
     private void requireFolder(Object operations, Object endpoint) throws Exception {
+        consumerOperations = operations;
         call(operations, "connect", get(endpoint, "getConfiguration"), null);
         try {
+            checkFolder(operations, endpoint);
+        } finally {
+            call(operations, "disconnect");
+        }
+    }
+
+    /**
+     * Returns Camel's {@code PollingConsumerPollStrategy}, which checks the folder again while the
+     * polls find nothing.
+     */
+    Reflection.Methods pollStrategy() {
+        return (method, arguments) -> {
+            if (method.equals("commit") && (int) arguments[2] == 0 && isFolderCheckDue()) {
+                checkFolder(requireNonNull(consumerOperations), arguments[1]);
+            }
+            return method.equals("begin"); // A failed poll is not repeated, but reported.
+        };
+    }
+
+    private boolean isFolderCheckDue() {
+        return !failure.isDone() && clock.nanoTime() - folderCheckedNanos >= FOLDER_CHECK_NANOS;
+    }
+
+    private void checkFolder(Object operations, Object endpoint) throws Exception {
+        folderCheckedNanos = clock.nanoTime();
+        try {
+            Object home = get(operations, "getCurrentDirectory");
             call(operations, "changeCurrentDirectory", folder(endpoint));
+            call(operations, "changeCurrentDirectory", home);
         } catch (RuntimeException missing) {
             failure.complete(
                     CamelRoute.retriable(
@@ -100,8 +137,6 @@ final class FileClaims implements Reflection.Methods {
                                             + " ("
                                             + Failures.describe(missing)
                                             + "): create it, or correct directoryName")));
-        } finally {
-            call(operations, "disconnect");
         }
     }
 

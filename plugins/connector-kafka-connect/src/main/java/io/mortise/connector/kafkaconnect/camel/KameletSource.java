@@ -89,11 +89,11 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             Class<?> strategy =
                     plugin.find("org.apache.camel.component.file.GenericFileProcessStrategy");
             if (strategy != null) {
-                beans.put(
-                        "fileClaims",
-                        Reflection.implement(
-                                strategy,
-                                new FileClaims(failure, context.random(), context.clock())));
+                var claims = new FileClaims(failure, context.random(), context.clock());
+                beans.put("fileClaims", Reflection.implement(strategy, claims));
+                Class<?> polls =
+                        Reflection.type(plugin, "org.apache.camel.spi.PollingConsumerPollStrategy");
+                beans.put("folderCheck", Reflection.implement(polls, claims.pollStrategy()));
             }
             return beans;
         }

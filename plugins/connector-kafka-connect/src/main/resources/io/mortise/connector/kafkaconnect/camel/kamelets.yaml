@@ -209,6 +209,7 @@ camel-ftp:
       configuration.directory: *folder
       # Not streamDownload: Camel would learn of a broken transfer only after the record is stored.
       processStrategy: '#bean:fileClaims'
+      pollStrategy: '#bean:folderCheck'
       autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false

@@ -64,6 +64,18 @@ public interface SourceTask extends AutoCloseable {
     }
 
     /**
+     * Returns the gaps in the input that the task has found since the previous call. Called after
+     * each {@link #poll}. Unless {@code errors.tolerance} is {@code all}, the broker fails the task
+     * at the first gap and commits nothing from that poll. A task must therefore report a gap no
+     * later than the poll that moves a position past it.
+     *
+     * @since 1.2
+     */
+    default List<InputGap> gaps() {
+        return List.of();
+    }
+
+    /**
      * Returns the positions that have advanced without producing records, so that the broker
      * commits them. Called after a {@link #poll} that returned no records. This keeps the committed
      * position of an idle source from becoming so old that the external system has discarded it.

@@ -11,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class LookupTable {
     private final TaskGroup group;
     private final String name;
     private final Supplier<TableRows> emptyRows;
+    private final GapPolicy gaps;
     private final Reservation memory;
     private final List<Cursor> cursors = new ArrayList<>();
     private TableRows rows;
@@ -90,7 +92,8 @@ final class LookupTable {
         }
     }
 
-    LookupTable(TaskGroup group, String name, Supplier<TableRows> emptyRows) {
+    LookupTable(TaskGroup group, String name, Supplier<TableRows> emptyRows, GapPolicy gaps) {
+        this.gaps = gaps;
         this.group = group;
         this.name = name;
         this.emptyRows = emptyRows;
@@ -159,21 +162,33 @@ final class LookupTable {
                 return "partition " + i + " of table " + name + " is not open (yet)";
             }
             var start = LogPosition.at(partition.logStartOffset());
-            cursors.add(
-                    new Cursor(
-                            new SinkReader(
-                                    partition,
-                                    true,
-                                    group.services().scheduler(),
-                                    start,
-                                    null,
-                                    null,
-                                    group.copyGuard(),
-                                    fetchBytes),
-                            group.services().order().of(topic, i),
-                            inputStamp));
+            var reader =
+                    new SinkReader(
+                            partition,
+                            true,
+                            group.services().scheduler(),
+                            start,
+                            null,
+                            null,
+                            group.copyGuard(),
+                            fetchBytes);
+            reader.checkGaps(gap -> pass(partition, gap));
+            cursors.add(new Cursor(reader, group.services().order().of(topic, i), inputStamp));
         }
         return "";
+    }
+
+    /** Deleted records are no gap, because a table does not have their rows any more. */
+    private void pass(Partition partition, SinkReader.Gap gap) {
+        if (gap.damaged()) {
+            gaps.pass(
+                    new InputGap(
+                            "offsets %d to %d of table %s-%d are damaged, so rows may be missing or outdated"
+                                    .formatted(gap.from(), gap.to() - 1, name, partition.index()),
+                            gap.to() - gap.from(),
+                            "Delete the table's topic, create and fill it again, and restart the"
+                                    + " connector"));
+        }
     }
 
     /**
@@ -181,6 +196,7 @@ final class LookupTable {
      *
      * @return a description of the uncommitted records that precede that end, or an empty string
      * @throws RefusedException if the rows do not fit into memory
+     * @throws InputGapException if records are damaged, and errors are not tolerated
      */
     String read(BooleanSupplier cancelled) throws RetriableException, IOException {
         for (Cursor cursor : cursors) {

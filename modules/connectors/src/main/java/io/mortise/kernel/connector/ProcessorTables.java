@@ -38,7 +38,7 @@ final class ProcessorTables implements AutoCloseable {
      *
      * @param warnings receives a message if rows are incomplete
      */
-    ProcessorTables(TaskGroup group, Consumer<String> warnings) {
+    ProcessorTables(TaskGroup group, Consumer<String> warnings, GapPolicy gaps) {
         this.group = group;
         if (group.connector() instanceof ProcessorConnector processor) {
             for (String name : processor.tables(group.settings().connector())) {
@@ -46,7 +46,10 @@ final class ProcessorTables implements AutoCloseable {
                 tables.put(
                         name,
                         new LookupTable(
-                                group, name, () -> new TableRows(processor::tableKey, unchanged)));
+                                group,
+                                name,
+                                () -> new TableRows(processor::tableKey, unchanged),
+                                gaps));
             }
         }
     }
@@ -123,6 +126,8 @@ final class ProcessorTables implements AutoCloseable {
                 }
                 table.read(() -> false);
             }
+        } catch (InputGapException e) {
+            throw e.refusal();
         } catch (RetriableException | IOException e) {
             throw new RefusedException(Reason.NOT_READY, "cannot read a table: " + e.getMessage());
         }

@@ -6,11 +6,10 @@ import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,12 +27,10 @@ import java.util.concurrent.CompletionStage;
  * task's readers, it exists while the task is disconnected. Thread-safe.
  */
 final class SinkBacklog implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SinkBacklog.class);
 
     private final String connector;
     private final TaskBackend backend;
-    private final TaskCounts counts;
-    private final boolean tolerant;
+    private final GapPolicy gaps;
     private final Map<Partition, Entry> entries = new LinkedHashMap<>();
 
     private final class Entry {
@@ -53,11 +50,10 @@ final class SinkBacklog implements AutoCloseable {
         }
     }
 
-    SinkBacklog(String connector, TaskBackend backend, TaskCounts counts, boolean tolerant) {
-        this.tolerant = tolerant;
+    SinkBacklog(String connector, TaskBackend backend, GapPolicy gaps) {
         this.backend = backend;
         this.connector = connector;
-        this.counts = counts;
+        this.gaps = gaps;
     }
 
     /** Forgets all other partitions, and returns those that are not tracked yet. */
@@ -103,8 +99,8 @@ final class SinkBacklog implements AutoCloseable {
                         : Math.max(Objects.requireNonNullElse(position, 0L), entry.neededFrom);
         if (from < logStart) {
             reportDeleted(partition, from, logStart);
-            if (mayStop && !tolerant) {
-                throw new InputGapException(connector, partition, from, logStart, false);
+            if (mayStop) {
+                gaps.requireTolerated(deleted(partition, from, logStart));
             }
         }
     }
@@ -115,10 +111,20 @@ final class SinkBacklog implements AutoCloseable {
      * @throws InputGapException if the task must stop at them
      */
     void passDamaged(Partition partition, long from, long to, boolean mayStop) {
-        if (mayStop && !tolerant) {
-            throw new InputGapException(connector, partition, from, to, true);
+        InputGap gap = gap(partition, from, to, "are damaged", Long.toString(to));
+        if (mayStop) {
+            gaps.requireTolerated(gap);
         }
-        counts.overtaken(to - from);
+        gaps.report(gap);
+    }
+
+    private InputGap deleted(Partition partition, long from, long logStart) {
+        return gap(partition, from, logStart, "were deleted before they were exported", "earliest");
+    }
+
+    private InputGap gap(Partition partition, long from, long end, String cause, String position) {
+        String name = partition.topic().name() + "-" + partition.index();
+        return InputGap.ofOffsets(connector, name, from, end, cause, position);
     }
 
     /** Logs and counts the part of a range that has not been reported before. */
@@ -129,14 +135,7 @@ final class SinkBacklog implements AutoCloseable {
             if (entry != null) {
                 entry.reportedEnd = logStart;
             }
-            counts.overtaken(logStart - first);
-            LOG.warn(
-                    "Connector {}: records {} to {} of {} were deleted by retention before they"
-                            + " were exported",
-                    connector,
-                    first,
-                    logStart - 1,
-                    partition.logId());
+            gaps.report(deleted(partition, first, logStart));
         }
     }
 

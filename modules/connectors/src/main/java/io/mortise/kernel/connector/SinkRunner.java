@@ -32,8 +32,7 @@ final class SinkRunner implements TaskRunner {
                         new SinkBacklog(
                                 group.definition().name(),
                                 group.backend(),
-                                counts,
-                                group.toleratesErrors()));
+                                new GapPolicy(group, counts::overtaken)));
         group.showLag(index, progress::lag);
     }
 

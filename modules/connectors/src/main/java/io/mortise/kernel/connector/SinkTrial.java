@@ -99,7 +99,12 @@ public final class SinkTrial {
     }
 
     private Result run(List<SinkRecord> records) {
-        try (var tables = PluginCall.call(group, () -> new ProcessorTables(group, notes::add))) {
+        try (var tables =
+                PluginCall.call(
+                        group,
+                        () ->
+                                new ProcessorTables(
+                                        group, notes::add, new GapPolicy(group, _ -> {})))) {
             tables.loadForTrial();
             return PluginCall.call(group, () -> preview(records, tables));
         }

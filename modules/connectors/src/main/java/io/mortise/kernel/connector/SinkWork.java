@@ -126,7 +126,11 @@ final class SinkWork implements TaskThread.Work {
                 new SinkAssignment(
                         group.sinkTopics(), context.index(), context.count(), rowsFromValues);
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
-        this.tables = new ProcessorTables(group, this::warnOfTable);
+        this.tables =
+                new ProcessorTables(
+                        group,
+                        this::warnOfTable,
+                        new GapPolicy(group, progress.counts()::overtaken));
         this.processor =
                 connector instanceof ProcessorConnector emitting
                         ? new ProcessorCommit(group, emitting, tables, context.epoch(), progress)

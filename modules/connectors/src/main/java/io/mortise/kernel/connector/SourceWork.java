@@ -10,6 +10,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SourceConnector;
@@ -44,6 +45,7 @@ final class SourceWork implements TaskThread.Work {
     private final TaskThread thread;
     private final TaskCounts counts;
     private final RejectedRecords rejected;
+    private final GapPolicy gaps;
     private final boolean tolerant;
     private final SourceTopics topics;
     private final TaskBackend.Producer producer;
@@ -75,6 +77,7 @@ final class SourceWork implements TaskThread.Work {
         this.thread = thread;
         this.counts = counts;
         this.rejected = rejected;
+        this.gaps = new GapPolicy(group, counts::overtaken);
         this.tolerant = group.toleratesErrors();
         var definition = group.definition();
         this.topics =
@@ -102,6 +105,7 @@ final class SourceWork implements TaskThread.Work {
             long before = context.plugin().clock().nanoTime();
             List<SourceRecord> records = thread.poll(task::poll);
             thread.warn(thread.call(task::warnings));
+            passGaps();
             rejectSkipped();
             if (!records.isEmpty()) {
                 carry(records);
@@ -114,6 +118,19 @@ final class SourceWork implements TaskThread.Work {
                     < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
                 thread.await(IDLE_MILLIS);
             }
+        }
+    }
+
+    /** A gap that the task may pass is also shown as one rejected record, without content. */
+    private void passGaps() throws Exception {
+        for (InputGap gap : thread.call(task::gaps)) {
+            try {
+                gaps.pass(gap);
+            } catch (InputGapException e) {
+                throw e.refusal();
+            }
+            var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
+            rejected.add(Stage.VALUE_CONVERTER, List.of(rejected(notice, gap.description())));
         }
     }
 

@@ -47,7 +47,7 @@ final class TaskCounts {
         overtaken =
                 metrics.counter(
                         "mortise_connector_overtaken_offsets_total",
-                        "Offsets that were deleted before a sink had exported them",
+                        "Offsets that were deleted or damaged before a connector had read them",
                         labels);
     }
 
@@ -79,7 +79,7 @@ final class TaskCounts {
         return values;
     }
 
-    /** Counts offsets that were deleted before a sink had exported them. */
+    /** Counts offsets that were deleted or damaged before the task had read them. */
     void overtaken(long offsets) {
         overtaken.add(offsets);
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourcePosition;
@@ -16,8 +17,11 @@ import io.mortise.spi.connector.TaskContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** A system that has the numbers from 0 on, one row of them for each task. */
 class CountingSystem extends AbstractTestConnector implements ConnectorProvider, SourceConnector {
@@ -44,6 +48,9 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
 
     /** Told while there are no records. */
     volatile List<SourcePosition> idlePositions = List.of();
+
+    /** The gaps that the next poll reports. */
+    final Queue<InputGap> gaps = new ConcurrentLinkedQueue<>();
 
     /** Makes records. */
     interface Maker {
@@ -112,6 +119,11 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
                 records.add(maker.make(context.index(), next++));
             }
             return records;
+        }
+
+        @Override
+        public List<InputGap> gaps() {
+            return Stream.ofNullable(gaps.poll()).toList();
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition.Origin;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -72,7 +73,14 @@ class SinkReaderTest {
         var reader = new SinkReader(log, byOffset, atOnce, LogPosition.at(0), null);
         reader.checkGaps(
                 gap -> {
-                    throw new InputGapException("c", log, gap.from(), gap.to(), gap.damaged());
+                    throw new InputGapException(
+                            InputGap.ofOffsets(
+                                    "c",
+                                    "t-0",
+                                    gap.from(),
+                                    gap.to(),
+                                    gap.damaged() ? "are damaged" : "are deleted",
+                                    "" + gap.to()));
                 });
         var batch = new SinkBatch(Integer.MAX_VALUE);
         reader.take(batch);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.Journal;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.testing.Await;
@@ -75,6 +76,24 @@ class SourceRuntimeTest {
         system.end = 40;
         awaitAcknowledged(10);
         assertThat(node.texts("t")).isEqualTo(numbers(40).subList(30, 40));
+    }
+
+    @Test
+    void stopsAtAGapAndCommitsNothingBehindIt() {
+        system.gaps.add(InputGap.ofOffsets("c", "row", 3, 5, "were deleted", "5"));
+        run(10, "t", Map.of());
+        assertThat(node.await("c", State.FAILED).lastError())
+                .contains("offsets 3 to 4 of row were deleted", "positions c --set row=5");
+        assertThat(node.runtime.positions("c")).isEmpty();
+        assertThat(system.acknowledged).isEmpty();
+    }
+
+    @Test
+    void countsAGapIfItToleratesErrors() {
+        system.gaps.add(InputGap.ofOffsets("c", "row", 3, 5, "were deleted", "5"));
+        run(10, "t", Map.of("errors.tolerance", "all"));
+        awaitAcknowledged(10);
+        assertThat(node.runtime.status("c").rejected()).isEqualTo(1);
     }
 
     @Test

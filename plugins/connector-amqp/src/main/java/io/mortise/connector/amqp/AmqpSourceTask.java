@@ -10,6 +10,7 @@ import com.rabbitmq.client.ShutdownSignalException;
 import io.mortise.connector.amqp.ConsumerChannel.Received;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -22,25 +23,34 @@ import io.mortise.spi.record.Header;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 
 /** Converts deliveries to records, and acknowledges them after the broker has committed them. */
 final class AmqpSourceTask implements SourceTask {
+    /** How often the task waits briefly for the oldest message of a stream, 10 s in all. */
+    private static final int MAX_PROBE_WAITS = 40;
+
     private final TaskContext context;
     private final Settings settings;
     private final boolean streams;
     private final Map<String, String> topicByQueue = new LinkedHashMap<>();
     private StreamOffsets offsets = new StreamOffsets();
 
+    /** The deliveries that were taken from the channel, but not polled yet. */
+    private final Queue<Received> taken = new ArrayDeque<>();
+
     /** The delivery of each record of the last poll. */
     private final List<Received> polled = new ArrayList<>();
 
     private final List<Skipped> skipped = new ArrayList<>();
+    private final List<InputGap> gaps = new ArrayList<>();
 
     /** The positions after skipped messages that no record has followed, by stream. */
     private final Map<String, SourcePosition> skippedPositions = new HashMap<>();
@@ -98,7 +108,17 @@ final class AmqpSourceTask implements SourceTask {
         polled.clear();
         skipped.clear();
         List<SourceRecord> records = new ArrayList<>();
-        for (Received each : channel().take()) {
+        if (taken.isEmpty()) {
+            taken.addAll(channel().take());
+        }
+        while (!taken.isEmpty()) {
+            if (followsHole(taken.element())) {
+                if (!records.isEmpty() || !skipped.isEmpty()) {
+                    break; // The messages before a gap are committed first.
+                }
+                checkForGap(taken.element());
+            }
+            Received each = taken.remove();
             List<Header> headers = PropertyMapping.headers(each.delivery().getProperties());
             String fault = check(each.delivery(), headers);
             SourceRecord record = record(each.queue(), each.delivery(), headers);
@@ -118,6 +138,56 @@ final class AmqpSourceTask implements SourceTask {
             }
         }
         return records;
+    }
+
+    private boolean followsHole(Received received) {
+        long expected = offsets.expected(received.queue());
+        return expected >= 0 && StreamOffsets.of(received.delivery()) > expected;
+    }
+
+    /**
+     * A stream's offsets can have holes where RabbitMQ has stored the offsets of other consumers. A
+     * hole is a gap only if the stream no longer has any message before it.
+     */
+    private void checkForGap(Received received) throws Exception {
+        String stream = received.queue();
+        long expected = offsets.expected(stream);
+        long offset = StreamOffsets.of(received.delivery());
+        if (oldestOffset(stream) >= offset) {
+            gaps.add(
+                    InputGap.ofOffsets(
+                            context.connector(),
+                            stream,
+                            expected,
+                            offset,
+                            "were deleted by the stream's retention before they were read",
+                            Long.toString(offset)));
+        }
+    }
+
+    private long oldestOffset(String stream) throws Exception {
+        try {
+            var probe = new ConsumerChannel(Objects.requireNonNull(connection), 1);
+            probe.consume(stream, StreamOffsets.fromOldest());
+            for (int i = 0; i < MAX_PROBE_WAITS; i++) {
+                List<Received> oldest = probe.take();
+                if (!oldest.isEmpty()) {
+                    probe.close();
+                    return StreamOffsets.of(oldest.getFirst().delivery());
+                }
+            }
+        } catch (IOException | ShutdownSignalException e) {
+            throw Failures.explain(e);
+        }
+        throw new RetriableException(
+                "stream " + stream + " did not deliver its oldest message", null);
+    }
+
+    @Override
+    public List<InputGap> gaps() {
+        List<InputGap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
     }
 
     /**
@@ -209,6 +279,8 @@ final class AmqpSourceTask implements SourceTask {
     public void stop() {
         polled.clear();
         skipped.clear();
+        taken.clear();
+        gaps.clear();
         skippedPositions.clear();
         skippedLast = null;
         failure = null;

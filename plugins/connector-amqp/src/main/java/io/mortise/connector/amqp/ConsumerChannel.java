@@ -80,4 +80,9 @@ final class ConsumerChannel {
     void acknowledgeUpTo(Received last) throws IOException {
         channel.basicAck(last.delivery().getEnvelope().getDeliveryTag(), true);
     }
+
+    /** Closes the channel, which cancels its consumers. */
+    void close() throws IOException {
+        channel.abort();
+    }
 }

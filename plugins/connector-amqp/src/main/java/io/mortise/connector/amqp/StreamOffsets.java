@@ -10,8 +10,6 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SourcePosition;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,8 +20,6 @@ import java.util.Set;
 final class StreamOffsets {
     /** The name of the consumer argument and of the message header that hold a stream offset. */
     private static final String OFFSET = "x-stream-offset";
-
-    private static final Logger LOG = LoggerFactory.getLogger(StreamOffsets.class);
 
     private final Map<String, Long> next = new HashMap<>();
     private final Set<String> delivering = new HashSet<>();
@@ -36,7 +32,7 @@ final class StreamOffsets {
      */
     Map<String, Object> begin(String stream, @Nullable String position) {
         if (position == null) {
-            return Map.of(OFFSET, "first");
+            return fromOldest();
         }
         if (!position.matches("\\d{1,18}")) {
             throw refused(
@@ -52,6 +48,16 @@ final class StreamOffsets {
         return headers != null && headers.get(OFFSET) instanceof Number offset
                 ? offset.longValue()
                 : -1;
+    }
+
+    /** Returns the offset that the next message of a stream should have, or -1 if it is unknown. */
+    long expected(String stream) {
+        return next.getOrDefault(stream, -1L);
+    }
+
+    /** Returns the arguments for a consumer that begins at the oldest message. */
+    static Map<String, Object> fromOldest() {
+        return Map.of(OFFSET, "first");
     }
 
     /**
@@ -74,10 +80,6 @@ final class StreamOffsets {
                         what + ": if the stream was recreated, reset the connector's positions");
             }
             throw new RetriableException(what, null);
-        }
-        if (first && offset > expected) {
-            LOG.warn(
-                    "Stream {} has no messages from offset {} to {}", stream, expected, offset - 1);
         }
         next.put(stream, offset + 1);
         return new SourcePosition(stream, Long.toString(offset + 1));

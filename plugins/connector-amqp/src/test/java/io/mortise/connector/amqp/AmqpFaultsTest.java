@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,44 @@ class AmqpFaultsTest {
             RABBIT.publish(stream, List.of("b"));
             assertThatThrownBy(() -> run.bring(records -> !records.isEmpty()))
                     .hasMessageContaining("set queue.type");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void aStreamPassesDeletedMessagesOnlyIfItToleratesErrors(String tolerance) throws Exception {
+        String stream =
+                RABBIT.queue(
+                        Map.of(
+                                "x-queue-type",
+                                "stream",
+                                "x-max-length-bytes",
+                                20_000,
+                                "x-stream-max-segment-size-bytes",
+                                10_000));
+        RABBIT.publish(stream, List.of("read"));
+        try (var harness =
+                        source(
+                                "queues",
+                                stream,
+                                "queue.type",
+                                "stream",
+                                "errors.tolerance",
+                                tolerance);
+                var run = harness.task()) {
+            run.bring(records -> records.size() == 1);
+            run.stop();
+            for (int i = 0; i < 50; i++) {
+                RABBIT.publish(stream, List.of("x".repeat(10_000)));
+            }
+            if (tolerance.equals("none")) {
+                assertThatThrownBy(() -> run.bring(records -> records.size() > 1))
+                        .hasMessageContainingAll("offsets 1 to ", "--set " + stream + "=");
+                assertThat(harness.positions()).containsEntry(stream, "1");
+            } else {
+                run.bring(_ -> harness.positions().get(stream).equals("51"));
+                assertThat(harness.records()).hasSizeLessThan(51);
+            }
         }
     }
 

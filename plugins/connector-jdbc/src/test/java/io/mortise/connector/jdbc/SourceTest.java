@@ -4,6 +4,7 @@ package io.mortise.connector.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,6 +16,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 import io.mortise.spi.testing.connector.SourceHarness;
@@ -56,6 +58,15 @@ class SourceTest {
             all.putIfAbsent("table.whitelist", table);
         }
         return new SourceHarness(new JdbcSourceConnector(DRIVERS), table, all);
+    }
+
+    /** Creates the test's table with rows. */
+    private TestDatabase table(Kind kind, String columns, String rows) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE " + table + " (" + columns + ")",
+                "INSERT INTO " + table + " VALUES " + rows);
+        return database;
     }
 
     private static List<String> texts(SourceHarness harness) {
@@ -157,10 +168,11 @@ class SourceTest {
     /** Releases up to 0.5.0 stored a binary position as text, with U+FFFD for invalid bytes. */
     @Test
     void aBinaryPositionOfAnEarlierReleaseSkipsNoRow() throws Exception {
-        TestDatabase mariadb = TestDatabase.of(Kind.MARIADB);
-        mariadb.execute(
-                "CREATE TABLE " + table + " (b varbinary(4) PRIMARY KEY)",
-                "INSERT INTO " + table + " VALUES ('a'), ('b'), (x'6280'), (x'6281'), ('c')");
+        TestDatabase mariadb =
+                table(
+                        Kind.MARIADB,
+                        "b varbinary(4) PRIMARY KEY",
+                        "('a'), ('b'), (x'6280'), (x'6281'), ('c')");
         try (Database database = Database.open(DRIVERS, mariadb.url(), "shop", "");
                 PreparedStatement after =
                         database.connection()
@@ -265,10 +277,7 @@ class SourceTest {
     @ParameterizedTest
     @EnumSource
     void aColumnThatIsAddedWhileItRunsIsRead(Kind kind) throws Exception {
-        TestDatabase database = TestDatabase.of(kind);
-        database.execute(
-                "CREATE TABLE " + table + " (id int PRIMARY KEY)",
-                "INSERT INTO " + table + " VALUES (1)");
+        TestDatabase database = table(kind, "id int PRIMARY KEY", "(1)");
         try (SourceHarness harness = harness(database);
                 SourceRun run = harness.task()) {
             bring(run, 1);
@@ -304,10 +313,11 @@ class SourceTest {
 
     @Test
     void aPositionWithoutTheKeyResumesAfterItsNumber() throws Exception {
-        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
-        database.execute(
-                "CREATE TABLE " + table + " (id int PRIMARY KEY, invoice int NOT NULL)",
-                "INSERT INTO " + table + " VALUES (1, 7), (2, 7), (3, 8)");
+        TestDatabase database =
+                table(
+                        Kind.POSTGRESQL,
+                        "id int PRIMARY KEY, invoice int NOT NULL",
+                        "(1, 7), (2, 7), (3, 8)");
         try (SourceHarness harness = harness(database, "incrementing.column.name=invoice");
                 SourceRun run = harness.task()) {
             var stored = new SourcePosition(table, "{\"invoice\":\"7\"}");
@@ -355,6 +365,35 @@ class SourceTest {
     }
 
     @Test
+    void anIdleTransactionThatDelaysRowsIsReported() throws Exception {
+        TestDatabase database =
+                table(Kind.POSTGRESQL, "id int PRIMARY KEY, at timestamptz", "(1, now())");
+        try (Connection idle = database.connect();
+                Statement statement = idle.createStatement();
+                SourceHarness harness =
+                        harness(
+                                database,
+                                "timestamp.delay.interval.ms=1",
+                                "poll.interval.ms=200",
+                                "mode=timestamp",
+                                "timestamp.column.name=at");
+                SourceRun run = harness.task()) {
+            idle.setAutoCommit(false);
+            statement.execute("SELECT 1");
+            run.start();
+            Await.until(
+                    "the warning",
+                    () ->
+                            assertDoesNotThrow(
+                                    () -> run.poll().isEmpty() && !run.warnings().isEmpty()));
+            assertThat(run.warnings().getFirst()).contains(table, "open transaction");
+            idle.commit();
+            bring(run, 1);
+            assertThat(run.warnings()).isEmpty();
+        }
+    }
+
+    @Test
     void tablesAreFoundWhileItRuns() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         database.execute(
@@ -384,10 +423,11 @@ class SourceTest {
     @ParameterizedTest
     @EnumSource
     void aQueryIsReadByItsNumber(Kind kind) throws Exception {
-        TestDatabase database = TestDatabase.of(kind);
-        database.execute(
-                "CREATE TABLE " + table + " (id int PRIMARY KEY, n decimal(6,2), day date)",
-                "INSERT INTO " + table + " VALUES (1, 1.50, '2026-01-01'), (2, 2, NULL)");
+        TestDatabase database =
+                table(
+                        kind,
+                        "id int PRIMARY KEY, n decimal(6,2), day date",
+                        "(1, 1.50, '2026-01-01'), (2, 2, NULL)");
         try (SourceHarness harness =
                         harness(
                                 database,

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -72,8 +71,8 @@ final class KafkaSourceTask implements SourceTask {
     /** The unreported positions that no record carries: of new partitions and skipped records. */
     private final List<SourcePosition> found = new ArrayList<>();
 
-    /** The unreported gaps that were passed. */
-    private final List<Skipped> gaps = new ArrayList<>();
+    /** The unreported gaps. */
+    private final List<InputGap> gaps = new ArrayList<>();
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private long looked;
@@ -288,11 +287,7 @@ final class KafkaSourceTask implements SourceTask {
         return records;
     }
 
-    /**
-     * Has the next poll resume partitions at their start, because their logs lack the offsets.
-     *
-     * @throws RefusedException if unread records were deleted, and errors are not tolerated
-     */
+    /** Has the next poll resume partitions at their start, because their logs lack the offsets. */
     private void restart(Map<TopicPartition, Long> offsets) throws Exception {
         Map<String, String> ids;
         Map<TopicPartition, Long> starts;
@@ -307,7 +302,7 @@ final class KafkaSourceTask implements SourceTask {
                     long start = starts.get(partition);
                     if (offset < start
                             && next.get(partition).isOf(ids.getOrDefault(partition.topic(), ""))) {
-                        passGap(partition, offset, start);
+                        gaps.add(gap(partition, offset, start));
                     } else {
                         LOG.warn(
                                 "Connector {}: the remote partition {} no longer has offset {};"
@@ -321,25 +316,19 @@ final class KafkaSourceTask implements SourceTask {
         looked -= LOOK_NANOS; // the next poll looks up their start offsets and topic ids
     }
 
-    private void passGap(TopicPartition partition, long from, long start) {
-        String gap =
-                "offsets %d to %d of %s were deleted in the remote cluster before they were read"
-                        .formatted(from, start - 1, partition);
-        if (!settings.text("errors.tolerance").equals("all")) {
-            throw new RefusedException(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    "%s. To continue without them, pause the connector, run 'mortise connector positions %s --set %s=%d', and resume it; or set errors.tolerance to all"
-                            .formatted(gap, context.connector(), partition, start));
-        }
-        LOG.warn("Connector {}: {}", context.connector(), gap);
-        var notice =
-                new SourceRecord(localName(partition.topic()), -1, -1, null, null, List.of(), null);
-        gaps.add(new Skipped(notice, false, gap));
+    private InputGap gap(TopicPartition partition, long from, long start) {
+        return InputGap.ofOffsets(
+                context.connector(),
+                partition.toString(),
+                from,
+                start,
+                "were deleted in the remote cluster before they were read",
+                Long.toString(start));
     }
 
     @Override
-    public List<Skipped> skipped() {
-        List<Skipped> all = List.copyOf(gaps);
+    public List<InputGap> gaps() {
+        List<InputGap> all = List.copyOf(gaps);
         gaps.clear();
         return all;
     }

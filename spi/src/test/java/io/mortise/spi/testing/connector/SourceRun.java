@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing.connector;
 
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 
@@ -39,14 +40,24 @@ public final class SourceRun implements AutoCloseable {
 
     /**
      * Polls the task for records without committing them. If there are none, commits the positions
-     * that the task reports.
+     * that the task reports. Throws at a gap, unless errors are tolerated.
      */
     public List<SourceRecord> poll() throws Exception {
         List<SourceRecord> records = harness.call("poll", task::poll);
+        for (InputGap gap : harness.call("gaps", task::gaps)) {
+            if (!harness.settings().text("errors.tolerance").equals("all")) {
+                throw gap.refusal();
+            }
+        }
         if (records.isEmpty()) {
             harness.call("positions", task::positions).forEach(harness::commit);
         }
         return records;
+    }
+
+    /** Returns the task's warnings. */
+    public List<String> warnings() throws Exception {
+        return harness.call("warnings", task::warnings);
     }
 
     /** Commits the records to their topics together with their positions. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Reads this task's share of the tables in turn. Tables are assigned by the hash of their name, so
@@ -144,6 +145,14 @@ public final class JdbcSourceTask implements SourceTask {
         } catch (SQLException e) {
             throw Database.translated(now.database.dialect(), "cannot read", e);
         }
+    }
+
+    @Override
+    public List<String> warnings() {
+        return Stream.concat(ready.stream(), idle.stream())
+                .flatMap(it -> Stream.ofNullable(it.warning()))
+                .sorted()
+                .toList();
     }
 
     private void awaitRows() throws InterruptedException {

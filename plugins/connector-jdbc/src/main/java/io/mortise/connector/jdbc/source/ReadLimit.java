@@ -32,6 +32,9 @@ import java.util.concurrent.TimeUnit;
 final class ReadLimit {
     private static final Logger LOG = LoggerFactory.getLogger(ReadLimit.class);
 
+    /** A wait for open transactions is reported when it has lasted this long. */
+    private static final long LONG_WAIT_SECONDS = 30;
+
     private final Connection connection;
     private final Dialect dialect;
     private final SourceSettings settings;
@@ -41,6 +44,7 @@ final class ReadLimit {
     private @Nullable Candidate candidate;
     private @Nullable String limit;
     private boolean warned;
+    private boolean waitsLong;
 
     private record Candidate(String value, long seenNanos, Dialect.Query<Boolean> writersOpen) {}
 
@@ -63,12 +67,18 @@ final class ReadLimit {
         if (settings.delayMillis() == 0) {
             limit = greatestDue();
         } else {
-            if (candidate != null
-                    && nowNanos - candidate.seenNanos
-                            >= TimeUnit.MILLISECONDS.toNanos(settings.delayMillis())
-                    && !candidate.writersOpen.run()) {
-                limit = candidate.value;
-                candidate = null;
+            waitsLong = false;
+            if (candidate != null) {
+                long waitedNanos =
+                        nowNanos
+                                - candidate.seenNanos
+                                - TimeUnit.MILLISECONDS.toNanos(settings.delayMillis());
+                if (waitedNanos >= 0 && !candidate.writersOpen.run()) {
+                    limit = candidate.value;
+                    candidate = null;
+                } else {
+                    waitsLong = waitedNanos >= TimeUnit.SECONDS.toNanos(LONG_WAIT_SECONDS);
+                }
             }
             String value = candidate == null ? greatestDue() : null;
             if (value != null && !value.equals(limit)) {
@@ -85,6 +95,14 @@ final class ReadLimit {
         }
         connection.commit();
         return limit;
+    }
+
+    /** Returns why the rows of a table have been waiting for long, or null if they have not. */
+    @Nullable String warning(String table) {
+        return waitsLong
+                ? "new rows of %s have waited over %d s for an open transaction, which may still add earlier rows; end it, and find it in pg_stat_activity or information_schema.innodb_trx"
+                        .formatted(table, LONG_WAIT_SECONDS)
+                : null;
     }
 
     private @Nullable String greatestDue() throws SQLException {

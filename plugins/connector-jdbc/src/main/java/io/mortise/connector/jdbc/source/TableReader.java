@@ -319,4 +319,9 @@ final class TableReader {
                         : null;
         return text == null ? json.object(row, key) : text.getBytes(StandardCharsets.UTF_8);
     }
+
+    /** Returns why new rows are overdue, or null if they are not. */
+    @Nullable String warning() {
+        return limit.warning(name());
+    }
 }

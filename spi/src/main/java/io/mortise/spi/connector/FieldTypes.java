@@ -38,6 +38,9 @@ public final class FieldTypes {
     /** The maximum number of entries that are read from a header. Further entries are ignored. */
     public static final int MAX_FIELDS = 4096;
 
+    /** The entry of a {@link #whole} value. Readers before release 0.10.0 ignore it. */
+    private static final String WHOLE = "=whole";
+
     private static final int MAX_DEPTH = 200;
     private static final String PLACEHOLDER = "__debezium_unavailable_value";
     private static final String BINARY_PLACEHOLDER =
@@ -47,9 +50,20 @@ public final class FieldTypes {
     private final Map<String, FieldType> topLevel;
     private final List<String> unchanged;
     private final List<String> removed;
+    private final boolean whole;
 
     /** Creates types from the paths of fields, in the map's order. */
     public FieldTypes(Map<List<String>, FieldType> byPath) {
+        this(byPath, false);
+    }
+
+    /**
+     * Creates the types of a value that may be {@link #whole}.
+     *
+     * @since 1.2
+     */
+    public FieldTypes(Map<List<String>, FieldType> byPath, boolean whole) {
+        this.whole = whole;
         this.byPath = Collections.unmodifiableMap(new LinkedHashMap<>(byPath));
         Map<String, FieldType> named = new LinkedHashMap<>();
         List<String> absent = new ArrayList<>();
@@ -90,6 +104,16 @@ public final class FieldTypes {
         return removed;
     }
 
+    /**
+     * Returns true if the value replaces its whole row, so that a sink must not keep the stored
+     * values of fields that it lacks.
+     *
+     * @since 1.2
+     */
+    public boolean whole() {
+        return whole;
+    }
+
     /** Returns the types of the fields nested in the given field, with paths relative to it. */
     public FieldTypes below(String field) {
         return move(
@@ -107,7 +131,7 @@ public final class FieldTypes {
         Map<List<String>, FieldType> moved = new LinkedHashMap<>();
         byPath.forEach((path, type) -> moved.put(newPath.apply(path), type));
         moved.remove(List.<String>of());
-        return new FieldTypes(moved);
+        return new FieldTypes(moved, whole);
     }
 
     /**
@@ -121,6 +145,9 @@ public final class FieldTypes {
     /** Encodes the types as a record header, which many records can share. */
     public Header toHeader() {
         var text = new StringJoiner("&");
+        if (whole) {
+            text.add(WHOLE);
+        }
         byPath.forEach(
                 (path, type) ->
                         text.add(
@@ -150,7 +177,7 @@ public final class FieldTypes {
                 }
             }
         }
-        return new FieldTypes(types);
+        return new FieldTypes(types, entries[0].equals(WHOLE));
     }
 
     /**

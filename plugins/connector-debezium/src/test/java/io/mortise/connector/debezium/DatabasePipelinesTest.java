@@ -94,7 +94,7 @@ class DatabasePipelinesTest {
                         + " files bytea[])",
                 "INSERT INTO notes VALUES (1, noise(), '2026-07-01 02:30', '{2026-03-29}',"
                         + " ARRAY['\\x00ff'::bytea])");
-        String topic = pipelines.capture(Store.POSTGRESQL, "notes");
+        String topic = pipelines.capture(Store.POSTGRESQL, "notes", "errors.tolerance=all");
         pipelines.connector(
                 "notes-sql",
                 Store.POSTGRESQL,
@@ -376,7 +376,7 @@ class DatabasePipelinesTest {
                     "startup.mode=copy_existing",
                     "publish.full.document.only=true");
         }
-        for (String missing : List.of("keep", "clear")) {
+        for (String missing : List.of("auto", "keep", "clear")) {
             String table = name + missing;
             postgres(
                     "CREATE TABLE "
@@ -400,8 +400,11 @@ class DatabasePipelinesTest {
         pipelines.awaitRows(Store.POSTGRESQL, query + "keep", "abc+!");
         documents.updateOne(new BsonDocument(), BsonDocument.parse("{$unset: {a: 1}}"));
         pipelines.awaitRows(Store.POSTGRESQL, query + "keep", "bc+!");
+        pipelines.awaitRows(Store.POSTGRESQL, query + "auto", "bc+!");
         documents.replaceOne(new BsonDocument(), BsonDocument.parse("{c: 'C'}"));
         pipelines.awaitRows(Store.POSTGRESQL, query + "clear", "C!");
+        pipelines.awaitRows(Store.POSTGRESQL, query + "auto", "C!");
+        pipelines.awaitRows(Store.POSTGRESQL, query + "keep", "bC+!");
     }
 
     @Test

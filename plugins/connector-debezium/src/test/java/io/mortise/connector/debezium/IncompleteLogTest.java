@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import java.util.stream.Stream;
 
 /** Changes that Debezium cannot take from a database's log are reported, and harm no other row. */
 @Tag("system")
@@ -51,6 +52,73 @@ class IncompleteLogTest {
         String topic = pipelines.capture(store, table, more);
         pipelines.broker.read(topic, 1);
         return topic;
+    }
+
+    private String captureTolerating(Store store, String table, String... more) throws Exception {
+        return capture(
+                store,
+                table,
+                Stream.concat(Stream.of("errors.tolerance=all"), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    POSTGRESQL | lost_a | SELECT 1 | TRUNCATE lost_a | was truncated
+                    MYSQL | lost_b | SELECT 1 | TRUNCATE lost_b | was truncated
+                    MYSQL | lost_c | SET binlog_format = STATEMENT | DELETE FROM lost_c | as a statement
+                    """)
+    void eachLossStopsTheConnectorUntilItIsCleared(
+            Store store, String table, String session, String loss, String reason)
+            throws Exception {
+        String insert = "INSERT INTO " + table + " VALUES (%d)";
+        pipelines.execute(
+                store, "CREATE TABLE " + table + " (id int PRIMARY KEY)", insert.formatted(0));
+        String topic = capture(store, table);
+        for (int number = 1; number <= 2; number++) {
+            pipelines.execute(store, session, loss);
+            pipelines.execute(store, insert.formatted(number));
+            String error = "warnings.cleared=" + number;
+            assertThat(pipelines.broker.awaitState(table, "FAILED").toString())
+                    .contains(table, reason, error);
+            pipelines.broker.request("POST", "/connectors/" + table + "/restart", null);
+            assertThat(pipelines.broker.awaitState(table, "FAILED").toString()).contains(error);
+            assertThat(pipelines.broker.read(topic, number)).hasSize(number);
+
+            pipelines.broker.request(
+                    "PATCH",
+                    "/connectors/" + table,
+                    "{\"settings\": {\"warnings.cleared\": \"" + number + "\"}}");
+            assertThat(pipelines.broker.read(topic, number + 1).getLast().value())
+                    .isEqualTo("{\"id\":" + number + "}");
+        }
+    }
+
+    @Test
+    void aNewMongoDbSourceUnwrapsItsKeysAlsoAfterARestart() throws Exception {
+        var documents = pipelines.mongo().collection("keyed");
+        documents.insertOne(BsonDocument.parse("{_id: 1}"));
+        String topic = capture(Store.MONGODB, "keyed");
+        pipelines.restart("keyed");
+        documents.insertOne(BsonDocument.parse("{_id: 2}"));
+        assertThat(pipelines.broker.read(topic, 2))
+                .allSatisfy(it -> assertThat(it.key()).startsWith("{\"_id\": "));
+    }
+
+    @Test
+    void aMongoDbSourceThatHasWrittenDebeziumsKeysKeepsThem() throws Exception {
+        var documents = pipelines.mongo().collection("older");
+        documents.insertOne(BsonDocument.parse("{_id: 1}"));
+        String topic = capture(Store.MONGODB, "older", "unwrap=false");
+        pipelines.broker.request(
+                "PATCH", "/connectors/older", "{\"settings\": {\"unwrap\": \"true\"}}");
+        pipelines.restart("older");
+        documents.insertOne(BsonDocument.parse("{_id: 2}"));
+        assertThat(pipelines.broker.read(topic, 2))
+                .allSatisfy(it -> assertThat(it.key()).startsWith("{\"id\":"));
     }
 
     private void assertReported(String connector, int count, String... reasons) throws Exception {
@@ -79,7 +147,7 @@ class IncompleteLogTest {
     void aPublicationThatHidesAPartitionedTableIsReported() throws Exception {
         createPartitioned("hidden");
         postgres("CREATE PUBLICATION hidden FOR TABLE hidden");
-        capture(Store.POSTGRESQL, "hidden", "publication.name=hidden");
+        captureTolerating(Store.POSTGRESQL, "hidden", "publication.name=hidden");
         assertReported("hidden", 1, "publish_via_partition_root");
     }
 
@@ -87,7 +155,7 @@ class IncompleteLogTest {
     @Tag("deep")
     void aTableThatLeavesThePublicationIsReported() throws Exception {
         postgres("CREATE TABLE again (id int PRIMARY KEY)", "INSERT INTO again VALUES (1)");
-        String topic = capture(Store.POSTGRESQL, "again");
+        String topic = captureTolerating(Store.POSTGRESQL, "again");
         // Debezium updates the publication once more when it begins to read the log.
         postgres("INSERT INTO again VALUES (2)");
         pipelines.broker.read(topic, 2);
@@ -133,7 +201,7 @@ class IncompleteLogTest {
                 "CREATE TABLE " + table + " (id int PRIMARY KEY, u int NOT NULL UNIQUE)",
                 "ALTER TABLE " + table + " REPLICA IDENTITY USING INDEX " + table + "_u_key",
                 "INSERT INTO " + table + " VALUES (1, 7)");
-        String topic = capture(Store.POSTGRESQL, table, unwrap);
+        String topic = captureTolerating(Store.POSTGRESQL, table, unwrap);
         postgres("DELETE FROM " + table, "INSERT INTO " + table + " VALUES (2, 8)");
         assertThat(pipelines.broker.read(topic, 2).get(1).value()).contains("\"u\":8");
         assertReported(table, unwrap.endsWith("true") ? 1 : 2, "REPLICA IDENTITY");
@@ -152,7 +220,7 @@ class IncompleteLogTest {
                 "ALTER TABLE " + table + " REPLICA IDENTITY FULL",
                 "INSERT INTO " + table + " VALUES (1)");
         String topic =
-                capture(
+                captureTolerating(
                         Store.POSTGRESQL,
                         table,
                         "column.exclude.list=" + (excluded ? ".*twice" : "none"));
@@ -169,7 +237,7 @@ class IncompleteLogTest {
                 "CREATE TABLE uncaptured LIKE forms",
                 "INSERT INTO forms VALUES (1, json_object('a', 1, 'b', repeat('x', 100)))",
                 "INSERT INTO uncaptured SELECT * FROM forms");
-        String topic = capture(Store.MYSQL, "forms");
+        String topic = captureTolerating(Store.MYSQL, "forms");
         for (String table : new String[] {"uncaptured", "forms"}) {
             pipelines.execute(
                     Store.MYSQL,
@@ -211,7 +279,7 @@ class IncompleteLogTest {
                 "CREATE TABLE " + table + " (id int PRIMARY KEY)",
                 "INSERT INTO " + table + " VALUES (1)",
                 "CREATE TABLE doomed AS SELECT 1 AS id");
-        capture(store, table);
+        captureTolerating(store, table);
         pipelines.execute(
                 store,
                 "SET binlog_format = STATEMENT",
@@ -290,7 +358,7 @@ class IncompleteLogTest {
                 Store.MARIADB,
                 "CREATE TABLE zipped (id int PRIMARY KEY, a text)",
                 "INSERT INTO zipped VALUES (1, '')");
-        capture(Store.MARIADB, "zipped");
+        captureTolerating(Store.MARIADB, "zipped");
         pipelines.execute(
                 Store.MARIADB,
                 "SET GLOBAL log_bin_compress = ON",
@@ -357,7 +425,7 @@ class IncompleteLogTest {
         logger.addHandler(handler);
         try {
             pipelines.mongo().collection("wrapped").insertOne(BsonDocument.parse("{_id: 1}"));
-            capture(Store.MONGODB, "wrapped");
+            capture(Store.MONGODB, "wrapped", "unwrap.key=false");
         } finally {
             logger.removeHandler(handler);
             handler.close();

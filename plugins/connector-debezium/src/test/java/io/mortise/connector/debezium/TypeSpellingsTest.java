@@ -106,7 +106,7 @@ class TypeSpellingsTest {
 
     @Test
     void typesOfOracleModeHaveTheirValuesOrAreReported() throws Exception {
-        String topic = captureKeyTable(Store.MARIADB, "oracle_mode");
+        String topic = captureKeyTable(Store.MARIADB, "oracle_mode", "errors.tolerance=all");
         pipelines.execute(
                 Store.MARIADB,
                 "SET sql_mode = ORACLE",
@@ -123,12 +123,12 @@ class TypeSpellingsTest {
     }
 
     /** Captures a table that has only a key, and waits for the copy of its one row. */
-    private String captureKeyTable(Store store, String table) throws Exception {
+    private String captureKeyTable(Store store, String table, String... more) throws Exception {
         pipelines.execute(
                 store,
                 "CREATE TABLE " + table + " (id int PRIMARY KEY)",
                 "INSERT INTO " + table + " VALUES (1)");
-        String topic = pipelines.capture(store, table);
+        String topic = pipelines.capture(store, table, more);
         pipelines.awaitValues(topic, 1);
         return topic;
     }

@@ -140,7 +140,11 @@ class ZeroDatesTest {
                 "CREATE TABLE dates_numeric (id int PRIMARY KEY, a date)",
                 "INSERT INTO dates_numeric VALUES (1, 0)");
         String topic =
-                pipelines.capture(Store.MYSQL, "dates_numeric", "time.precision.mode=connect");
+                pipelines.capture(
+                        Store.MYSQL,
+                        "dates_numeric",
+                        "time.precision.mode=connect",
+                        "errors.tolerance=all");
         pipelines.awaitRejected("dates_numeric", 1);
         pipelines.execute(
                 Store.MYSQL, "INSERT INTO dates_numeric VALUES (2, 0), (3, 0), (4, '1970-01-03')");

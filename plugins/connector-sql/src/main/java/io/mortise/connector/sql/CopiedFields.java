@@ -55,12 +55,15 @@ final class CopiedFields {
             Map<List<String>, FieldType> moved = new LinkedHashMap<>();
             input.byPath()
                     .forEach((path, type) -> targets(path).forEach(it -> moved.put(it, type)));
-            var types = new FieldTypes(moved);
+            var types = new FieldTypes(moved, input.whole() && statement.star() != null);
             Set<String> omitted = new HashSet<>(types.unchanged());
             omitted.addAll(types.removed());
             lastResult =
                     new Declaration(
-                            moved.isEmpty() ? List.of() : List.of(types.toHeader()), omitted);
+                            moved.isEmpty() && !types.whole()
+                                    ? List.of()
+                                    : List.of(types.toHeader()),
+                            omitted);
             lastInput = input;
         }
         return lastResult;

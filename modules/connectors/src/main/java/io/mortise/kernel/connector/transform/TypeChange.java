@@ -63,7 +63,7 @@ final class TypeChange {
                     }
                     var all = new LinkedHashMap<>(types.byPath());
                     all.put(List.of(field), FieldType.of(kind));
-                    return new FieldTypes(all);
+                    return new FieldTypes(all, types.whole());
                 });
     }
 
@@ -75,7 +75,10 @@ final class TypeChange {
         if (!types.equals(before)) {
             before = types;
             FieldTypes changed = change.apply(types);
-            after = changed.byPath().isEmpty() ? List.of() : List.of(changed.toHeader());
+            after =
+                    changed.byPath().isEmpty() && !changed.whole()
+                            ? List.of()
+                            : List.of(changed.toHeader());
         }
         record.headers().removeIf(it -> it.name().equals(FieldTypes.HEADER));
         record.headers().addAll(after);

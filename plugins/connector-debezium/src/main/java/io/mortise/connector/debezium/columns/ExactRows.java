@@ -58,6 +58,7 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
     private final BinaryLogClient client;
     private final ColumnModes modes;
     private final Consumer<String> report;
+    private final Consumer<String> lose;
 
     /** MariaDB logs JSON as text, which looks like the binary form if it begins with a newline. */
     private final boolean jsonIsText;
@@ -72,12 +73,15 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
      * @param schema the task's {@link RelationalDatabaseSchema}, a class that the caller's loader
      *     does not share
      * @param report called with the reason, once for each column, if a value may not be exact
+     * @param lose called likewise if a value is known to be wrong
      */
     public ExactRows(
             Object schema,
             BinaryLogClient client,
             Map<String, String> settings,
-            Consumer<String> report) {
+            Consumer<String> report,
+            Consumer<String> lose) {
+        this.lose = lose;
         this.schema = (RelationalDatabaseSchema) schema;
         this.client = client;
         this.modes = ColumnModes.of(settings);
@@ -147,6 +151,7 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
             } else if (row[i] instanceof InvalidDate && !modes.isoTimes()) {
                 row[i] = null;
                 reportOnce(
+                        lose,
                         table,
                         column,
                         "has a date with a zero month or day, or another invalid date, which is"
@@ -157,6 +162,7 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
                 row[i] = Double.valueOf(single.toString());
             } else if (row[i] instanceof LocalDateTime && column.jdbcType() == Types.DATE) {
                 reportOnce(
+                        lose,
                         table,
                         column,
                         "is published without its time, because it was declared as DATE with"
@@ -188,6 +194,7 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
         String text = labels.toString();
         if (text.contains("?")) {
             reportOnce(
+                    report,
                     table,
                     column,
                     "has a label with a question mark, which is also how the server describes an"
@@ -227,9 +234,9 @@ public final class ExactRows implements BinaryLogClient.EventListener, TableDefi
         };
     }
 
-    private void reportOnce(Table table, Column column, String fault) {
+    private void reportOnce(Consumer<String> receiver, Table table, Column column, String fault) {
         if (reported.add(List.of(table.id(), column.name()))) {
-            report.accept("column " + column.name() + " of " + table.id() + " " + fault);
+            receiver.accept("column " + column.name() + " of " + table.id() + " " + fault);
         }
     }
 

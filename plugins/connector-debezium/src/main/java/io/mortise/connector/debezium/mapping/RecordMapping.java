@@ -36,9 +36,9 @@ public final class RecordMapping {
     private final StructJson plain;
     private final RowTypes types;
 
-    public RecordMapping(Settings settings) {
+    public RecordMapping(Settings settings, boolean unwrapKey) {
         unwrap = settings.flag(SourceSettings.UNWRAP);
-        unwrapKey = settings.flag(SourceSettings.UNWRAP_KEY);
+        this.unwrapKey = unwrapKey;
         schemas = settings.flag(SourceSettings.SCHEMAS);
         converter.configure(
                 Map.of(
@@ -101,8 +101,7 @@ public final class RecordMapping {
             if (unwrap) {
                 return switch (after) {
                     case null -> null;
-                    case String text ->
-                            document(BsonDocument.parse(text), removedFields(change), headers);
+                    case String text -> document(BsonDocument.parse(text), change, headers);
                     default -> json(row, after, unchanged);
                 };
             }
@@ -118,9 +117,12 @@ public final class RecordMapping {
     }
 
     /** Writes relaxed extended JSON, in which numbers are plain numbers. */
-    private static byte[] document(
-            BsonDocument document, List<String> removed, List<Header> headers) {
-        var declared = new DocumentTypes(document, removed);
+    private static byte[] document(BsonDocument document, Struct change, List<Header> headers) {
+        // Debezium reports a replacement as an update without a description.
+        boolean replaces =
+                "u".equals(change.getString(Envelope.FieldName.OPERATION))
+                        && change.getStruct("updateDescription") == null;
+        var declared = new DocumentTypes(document, removedFields(change), replaces);
         headers.addAll(declared.headers());
         return (declared.complete() ? document.toJson() : document.toJson(CANONICAL))
                 .getBytes(UTF_8);

@@ -36,7 +36,7 @@ public final class SourceSettings {
     /** The key of a MongoDB document is an object with its {@code _id}. */
     public static final String UNWRAP_KEY = "unwrap.key";
 
-    /** The operations that are left out. If it is not set, a TRUNCATE is reported as rejected. */
+    /** The operations that are left out. If it is not set, a TRUNCATE is a gap. */
     public static final String SKIPPED = "skipped.operations";
 
     /** The number of the last warning that the operator has dealt with. */
@@ -131,8 +131,8 @@ public final class SourceSettings {
                     Setting.flag(
                                     UNWRAP_KEY,
                                     "with unwrap: write keys as {\"_id\": ...}, the form that sinks"
-                                            + " need")
-                            .orElse("false")
+                                        + " need; by default true for a connector that starts with"
+                                        + " unwrap")
                             .in("Records"));
         }
         for (Field field : fields) {

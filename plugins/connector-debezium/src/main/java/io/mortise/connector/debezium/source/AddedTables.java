@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * their existing rows.
  */
 final class AddedTables {
+    /** The name of the journal, which has an entry after the first start. */
+    static final String JOURNAL = "table-lists";
+
     private static final List<String> LEVELS = List.of("database", "schema", "table", "collection");
     private static final String INCLUDE = ".include.list";
     private static final String EXCLUDE = ".exclude.list";

@@ -5,6 +5,7 @@ package io.mortise.connector.debezium.source;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.Event;
 import com.github.shyiko.mysql.binlog.event.EventData;
+import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
 import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.QueryEventData;
 import com.github.shyiko.mysql.binlog.event.TableMapEventData;
@@ -15,17 +16,24 @@ import io.debezium.config.Configuration;
 import io.debezium.relational.RelationalTableFilters;
 import io.debezium.relational.TableId;
 import io.debezium.relational.Tables.TableFilter;
+import io.mortise.connector.debezium.source.Warnings.Loss;
+
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * Finds the changes in the binary log of MySQL or MariaDB that Debezium ignores, so that the task
@@ -33,7 +41,7 @@ import java.util.Set;
  * any thread.
  */
 final class BinlogGaps implements BinaryLogClient.EventListener {
-    /** Limits the distinct reasons that wait for one poll. */
+    /** Limits the distinct reasons that wait for one poll, and the places of each. */
     private static final int MAX_REASONS = 100;
 
     private static final Set<String> SYSTEM_DATABASES =
@@ -58,9 +66,20 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
     private final List<TableId> tables = new ArrayList<>();
 
     private final Set<String> reasons = new LinkedHashSet<>();
+
+    /** The places of the losses that wait for a poll, by their text. */
+    private final Map<String, Set<String>> losses = new LinkedHashMap<>();
+
+    private final BiPredicate<String, String> isKnown;
+
+    /** The header of the last event that was not nested in another. */
+    private @Nullable EventHeaderV4 header;
+
     private boolean afterTableMap;
 
-    BinlogGaps(Map<String, String> settings) {
+    /** The predicate is true for the text and place of a loss that has been reported before. */
+    BinlogGaps(Map<String, String> settings, BiPredicate<String, String> isKnown) {
+        this.isKnown = isKnown;
         captured =
                 new RelationalTableFilters(
                                 Configuration.from(settings),
@@ -107,6 +126,11 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
 
     @Override
     public void onEvent(Event event) {
+        header = event.getHeader();
+        check(event);
+    }
+
+    private void check(Event event) {
         EventType type = event.getHeader().getEventType();
         EventData data = event.getData();
         switch (data instanceof EventDataWrapper wrapper ? wrapper.getInternal() : data) {
@@ -121,7 +145,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                 }
             }
             case TransactionPayloadEventData compressed ->
-                    compressed.getUncompressedEvents().forEach(this::onEvent);
+                    compressed.getUncompressedEvents().forEach(this::check);
             case QueryEventData query -> {
                 tables.clear();
                 checkStatement(query);
@@ -140,13 +164,13 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                     "a LOAD DATA was logged as a statement; if it filled a captured table, those"
                             + " rows are not captured: every session needs binlog_format=ROW");
         } else if (type == EventType.PARTIAL_UPDATE_ROWS_EVENT && !tables.isEmpty()) {
-            report(
+            lose(
                     "an update of "
                             + tables
                             + " is not captured, because it was logged with"
                             + " binlog_row_value_options=PARTIAL_JSON; clear that option");
         } else if (type == EventType.UNKNOWN && !tables.isEmpty()) {
-            report(
+            lose(
                     "a change of "
                             + tables
                             + " is not captured, because its event in the binary log cannot be"
@@ -159,7 +183,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
         List<TableId> affected =
                 named.stream().filter(captured::isIncluded).limit(MAX_NAMED).toList();
         if (!affected.isEmpty()) {
-            report(
+            lose(
                     (named.size() == 1
                                     ? "a change of " + affected.getFirst()
                                     : "an update or deletion that joins " + affected)
@@ -170,6 +194,35 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                     "a prepared XA transaction was rolled back; if it changed captured tables,"
                             + " those changes are already published");
         }
+    }
+
+    private void lose(String text) {
+        EventHeaderV4 current = Objects.requireNonNull(header);
+        lose(text, current.getTimestamp() + " " + current.getNextPosition());
+    }
+
+    /** Reports values that are published wrongly for as long as their cause lasts. */
+    void loseValues(String text) {
+        lose(text, "");
+    }
+
+    /** A loss beyond the limits is found again, because the others stop the task before it. */
+    private synchronized void lose(String text, String place) {
+        if (!isKnown.test(text, place)
+                && (losses.size() < MAX_REASONS || losses.containsKey(text))) {
+            Set<String> places = losses.computeIfAbsent(text, _ -> new HashSet<>());
+            if (places.size() < MAX_REASONS) {
+                places.add(place);
+            }
+        }
+    }
+
+    /** Returns the losses that were found since the last call. */
+    synchronized List<Loss> drainLosses() {
+        List<Loss> found =
+                losses.entrySet().stream().map(it -> new Loss(it.getKey(), it.getValue())).toList();
+        losses.clear();
+        return found;
     }
 
     synchronized void report(String reason) {

@@ -43,12 +43,17 @@ final class BinlogListeners {
                 Class.forName(ExactRows.class.getName(), true, task.getClass().getClassLoader())
                         .asSubclass(EventListener.class)
                         .getConstructor(
-                                Object.class, BinaryLogClient.class, Map.class, Consumer.class)
+                                Object.class,
+                                BinaryLogClient.class,
+                                Map.class,
+                                Consumer.class,
+                                Consumer.class)
                         .newInstance(
                                 Fields.read(factory, "schema"),
                                 client,
                                 settings,
-                                (Consumer<String>) gaps::report);
+                                (Consumer<String>) gaps::report,
+                                (Consumer<String>) gaps::loseValues);
         gaps.ddl().use((TableDefinitions) rows);
         var connection = new BinlogConnection();
         client.registerLifecycleListener(connection);

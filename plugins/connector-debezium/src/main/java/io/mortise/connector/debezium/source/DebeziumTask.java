@@ -3,6 +3,7 @@
 package io.mortise.connector.debezium.source;
 
 import io.debezium.DebeziumException;
+import io.debezium.data.Envelope;
 import io.debezium.relational.ValueConverterProvider;
 import io.mortise.connector.debezium.binlog.MariaDbTask;
 import io.mortise.connector.debezium.binlog.MySqlTask;
@@ -18,14 +19,17 @@ import io.mortise.connector.debezium.mapping.OffsetText;
 import io.mortise.connector.debezium.mapping.PostgresPositions;
 import io.mortise.connector.debezium.mapping.RecordMapping;
 import io.mortise.connector.debezium.mapping.SourceSettings;
+import io.mortise.connector.debezium.source.Warnings.Loss;
 import io.mortise.connector.debezium.source.Warnings.Warning;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +57,8 @@ final class DebeziumTask implements SourceTask {
     private final Database database;
     private final Drivers drivers;
     private final TaskContext context;
-    private final RecordMapping mapping;
+    private final boolean tolerant;
+    private @Nullable RecordMapping mapping;
 
     /** The committed offsets by source partition, which Debezium reads periodically. */
     private final Map<String, Map<String, Object>> committed = new ConcurrentHashMap<>();
@@ -69,6 +75,7 @@ final class DebeziumTask implements SourceTask {
     private @Nullable InexactColumns inexactColumns;
     private @Nullable ValueConverters valueConverters;
     private final List<Skipped> skipped = new ArrayList<>();
+    private final List<InputGap> toleratedGaps = new ArrayList<>();
 
     private WholeChanges changes = new WholeChanges();
 
@@ -83,7 +90,7 @@ final class DebeziumTask implements SourceTask {
         this.database = database;
         this.drivers = drivers;
         this.context = context;
-        mapping = new RecordMapping(context.settings());
+        this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
     @Override
@@ -99,6 +106,10 @@ final class DebeziumTask implements SourceTask {
                     }
                     keep(OffsetText.of(OffsetText.parse(partition)), position);
                 });
+        boolean unwrapKey =
+                database == Database.MONGODB
+                        && KeyFormat.isUnwrapped(context, !positions.isEmpty());
+        mapping = new RecordMapping(context.settings(), unwrapKey);
         SourceSettings.checkCertificates(database, context.settings());
         loader = drivers.loader(database);
         Map<String, String> settings =
@@ -113,9 +124,13 @@ final class DebeziumTask implements SourceTask {
                 () -> {
                     if (database == Database.POSTGRESQL) {
                         ReplicationSlot.requireUnused(settings);
-                        Publications.prepare(settings, this::report);
+                        Publications.prepare(settings, text -> lose(Loss.lasting(text)));
                         postgresGaps =
-                                new PostgresGaps(settings, context.plugin().clock(), this::report);
+                                new PostgresGaps(
+                                        settings,
+                                        context.plugin().clock(),
+                                        this::report,
+                                        text -> lose(Loss.lasting(text)));
                         postgresDdl = new PostgresDdl(settings, context.journal("catalog"));
                         // Without a position, nothing was published before the current catalog.
                         checkDefinitions(positions.isEmpty() ? _ -> {} : this::warn);
@@ -127,7 +142,7 @@ final class DebeziumTask implements SourceTask {
                     made.initialize(new Positions(settings));
                     task = made;
                     if (database == Database.MYSQL || database == Database.MARIADB) {
-                        binlogGaps = new BinlogGaps(settings);
+                        binlogGaps = new BinlogGaps(settings, storedWarnings()::isKnown);
                     }
                     made.start(settings);
                     if (binlogGaps != null) {
@@ -139,13 +154,14 @@ final class DebeziumTask implements SourceTask {
         check = new ConnectionCheck(database, loader, settings, context.plugin().clock());
         if (database == Database.MONGODB
                 && context.settings().flag(SourceSettings.UNWRAP)
-                && !context.settings().flag(SourceSettings.UNWRAP_KEY)) {
+                && !unwrapKey) {
             LOG.warn(
                     "Connector {} writes Debezium's keys, which a sink that takes ids from keys"
                             + " stores in place of the _id; set unwrap.key=true to keep the _id",
                     context.connector());
         }
-        List<String> added = AddedTables.update(context.journal("table-lists"), context.settings());
+        List<String> added =
+                AddedTables.update(context.journal(AddedTables.JOURNAL), context.settings());
         if (!added.isEmpty()
                 && !positions.isEmpty()
                 && !SourceSettings.copiesNothing(context.settings())
@@ -204,7 +220,40 @@ final class DebeziumTask implements SourceTask {
                         + " again");
     }
 
-    /** Logs a loss that has no record of its own, and shows it as a rejected record. */
+    /** Handles changes that are known to be missing or wrong. */
+    private void lose(Loss loss) {
+        if (tolerant) {
+            toleratedGaps.add(new InputGap(loss.text(), 1, ""));
+        } else {
+            storedWarnings().add(loss);
+        }
+    }
+
+    /** Leaves out a change that cannot be published, which is a loss for the copies. */
+    private void skip(
+            org.apache.kafka.connect.source.SourceRecord change,
+            SourceRecord mapped,
+            String reason) {
+        if (!tolerant && change.value() instanceof Struct event) {
+            Struct source = event.getStruct(Envelope.FieldName.SOURCE);
+            String place =
+                    database == Database.POSTGRESQL
+                            ? String.valueOf(source.get("lsn"))
+                            : source.get("file") + " " + source.get("pos");
+            storedWarnings().add(new Loss(reason, Set.of(place)));
+        }
+        skipped.add(new Skipped(mapped, false, reason));
+    }
+
+    /** A stored loss stops the task after every start, until the operator clears it. */
+    @Override
+    public List<InputGap> gaps() {
+        List<InputGap> gaps = tolerant ? List.copyOf(toleratedGaps) : storedWarnings().gaps();
+        toleratedGaps.clear();
+        return gaps;
+    }
+
+    /** Logs a possible loss that has no record of its own, and shows it as a rejected record. */
     private void report(String reason) {
         LOG.warn("Connector {}: {}", context.connector(), reason);
         var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
@@ -274,6 +323,7 @@ final class DebeziumTask implements SourceTask {
                         });
         if (binlogGaps != null) {
             binlogGaps.drain().forEach(this::report);
+            binlogGaps.drainLosses().forEach(this::lose);
             binlogGaps.ddl().drain(this::warn);
         }
         List<SourceRecord> records = new ArrayList<>();
@@ -283,20 +333,21 @@ final class DebeziumTask implements SourceTask {
             if (offset != null) {
                 String partition = OffsetText.of(record.sourcePartition());
                 var position = new SourcePosition(partition, OffsetText.of(offset));
-                SourceRecord mapped = mapping.map(record, position);
+                SourceRecord mapped = Objects.requireNonNull(mapping).map(record, position);
                 Objects.requireNonNull(inexactColumns).check(record);
                 String rejection = rejection(record);
                 if (rejection != null) {
-                    skipped.add(new Skipped(mapped, false, rejection));
+                    skip(record, mapped, rejection);
                 } else if (RecordMapping.isTruncation(record)
                         && !context.settings().has(SourceSettings.SKIPPED)) {
-                    skipped.add(
-                            new Skipped(
-                                    mapped,
-                                    false,
-                                    "the table was truncated, but its copies keep their rows;"
-                                        + " skipped.operations=none publishes such events, and t"
-                                        + " ignores them"));
+                    skip(
+                            record,
+                            mapped,
+                            "the table of topic "
+                                    + record.topic()
+                                    + " was truncated, but its copies keep their rows; empty them."
+                                    + " skipped.operations=none publishes such events, and t"
+                                    + " ignores them");
                 } else {
                     records.add(mapped);
                 }

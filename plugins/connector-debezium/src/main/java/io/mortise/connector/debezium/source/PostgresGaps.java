@@ -61,6 +61,7 @@ final class PostgresGaps {
 
     private final PostgresConnectorConfig config;
     private final Consumer<String> report;
+    private final Consumer<String> lose;
 
     /** One entry for each captured table that has changed. */
     private final Map<TableId, Facts> tables = new HashMap<>();
@@ -75,9 +76,15 @@ final class PostgresGaps {
             Schema schema, List<String> unlogged, boolean keyIsLogged, boolean deferrableKey) {}
 
     /**
-     * @param report called with the reason when changes are incomplete or missing
+     * @param report called with the reason when copies may be wrong
+     * @param lose called with the reason when changes are incomplete or missing
      */
-    PostgresGaps(Map<String, String> settings, Clock clock, Consumer<String> report) {
+    PostgresGaps(
+            Map<String, String> settings,
+            Clock clock,
+            Consumer<String> report,
+            Consumer<String> lose) {
+        this.lose = lose;
         this.config = new PostgresConnectorConfig(Configuration.from(settings));
         this.report = report;
         this.publication =
@@ -108,9 +115,9 @@ final class PostgresGaps {
         }
         missing.removeIf(it -> !config.getTableFilters().dataCollectionFilter().isIncluded(it));
         if (!unpublished.containsAll(missing)) {
-            report.accept(
+            lose.accept(
                     "changes of "
-                            + missing.stream().limit(MAX_NAMED).toList()
+                            + missing.stream().sorted().limit(MAX_NAMED).toList()
                             + " are not captured, because publication "
                             + publication
                             + " lacks them; add them to it, or restart the connector if"
@@ -166,7 +173,7 @@ final class PostgresGaps {
         Facts before = tables.put(table, facts);
         if (!facts.unlogged.isEmpty()
                 && (before == null || !before.unlogged.equals(facts.unlogged))) {
-            report.accept(
+            lose.accept(
                     "changes of "
                             + table
                             + " lack the generated columns "

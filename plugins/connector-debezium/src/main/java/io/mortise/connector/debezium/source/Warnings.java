@@ -6,26 +6,35 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.debezium.mapping.OffsetText;
 import io.mortise.connector.debezium.mapping.SourceSettings;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.Journal;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The reasons why a connector's topics may differ from its tables. They are numbered and kept in a
- * journal until the operator clears them with {@link SourceSettings#CLEARED}. Not thread-safe.
+ * journal until the operator clears them with {@link SourceSettings#CLEARED}. Only {@link #isKnown}
+ * is thread-safe.
  */
 final class Warnings {
+    /** Begins the keys of losses. */
+    private static final String LOSS = "loss ";
+
     private final Journal journal;
 
     /** The number of each text that has not been cleared, oldest first. */
     private final Map<String, Long> active = new LinkedHashMap<>();
 
     /** The keys of all warnings, including those that were cleared. */
-    private final Set<String> keys = new HashSet<>();
+    private final Set<String> keys = ConcurrentHashMap.newKeySet();
+
+    /** The texts in {@link #active} that describe losses. */
+    private final Set<String> losses = new LinkedHashSet<>();
 
     private long lastNumber;
     private long lastCleared;
@@ -44,6 +53,19 @@ final class Warnings {
                     key,
                     "copies of %s may differ from it, because %s and the log has no rows for that; make the same change in the copies, or empty them and start the connector once with snapshot.mode=always"
                             .formatted(table, change));
+        }
+    }
+
+    /**
+     * Changes that are known to be missing or wrong. Unlike a warning, a loss stops the connector.
+     *
+     * @param places where it occurred in the database's log. The connector reads these places again
+     *     after the loss is cleared, and then passes them
+     */
+    record Loss(String text, Set<String> places) {
+        /** Describes a lasting cause, which stops the connector only once. */
+        static Loss lasting(String text) {
+            return new Loss(text, Set.of(""));
         }
     }
 
@@ -67,6 +89,34 @@ final class Warnings {
         return true;
     }
 
+    /** Stores a loss durably, unless all its places have been reported before. */
+    void add(Loss loss) {
+        loss.places.forEach(place -> add(new Warning(lossKey(loss.text, place), loss.text)));
+    }
+
+    /** Returns true if a loss has been stored for this place. */
+    boolean isKnown(String text, String place) {
+        return keys.contains(lossKey(text, place));
+    }
+
+    private static String lossKey(String text, String place) {
+        return LOSS + place + " " + text;
+    }
+
+    /** Returns the losses that have not been cleared. */
+    List<InputGap> gaps() {
+        return losses.stream()
+                .map(
+                        text ->
+                                new InputGap(
+                                        text,
+                                        1,
+                                        "Correct the copies, or copy the tables again with snapshot.mode=always, and set %s=%d to continue"
+                                                .formatted(
+                                                        SourceSettings.CLEARED, active.get(text))))
+                .toList();
+    }
+
     List<String> messages() {
         return messages;
     }
@@ -79,11 +129,16 @@ final class Warnings {
     private void apply(Map<String, Object> entry) {
         if (entry.get("cleared") instanceof Long cleared) {
             active.values().removeIf(number -> number <= cleared);
+            losses.retainAll(active.keySet());
             lastCleared = cleared;
             // A setting that is too high must not cover later warnings.
             lastNumber = Math.max(lastNumber, cleared);
         } else if (entry.get("text") instanceof String text) {
-            keys.add(String.valueOf(entry.get("key")));
+            String key = String.valueOf(entry.get("key"));
+            keys.add(key);
+            if (key.startsWith(LOSS)) {
+                losses.add(text);
+            }
             active.remove(text);
             active.put(text, ++lastNumber);
         }

@@ -136,7 +136,7 @@ public final class RowMapper {
                 set(found, given, place, NullNode.getInstance(), null);
             }
         }
-        if (settings.clearMissingFields()) {
+        if (settings.missingFields().clears(document.types())) {
             List<Integer> unchanged =
                     document.unchanged().stream().map(table::columnIndex).toList();
             for (int i = given.nextClearBit(0); i < found.length; i = given.nextClearBit(i + 1)) {

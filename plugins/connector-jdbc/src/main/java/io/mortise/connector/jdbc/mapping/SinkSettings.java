@@ -3,6 +3,7 @@
 package io.mortise.connector.jdbc.mapping;
 
 import io.mortise.mapping.KeyConflicts;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -10,6 +11,7 @@ import io.mortise.spi.connector.Settings;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The settings of a sink, named as in the JDBC sinks for Kafka Connect.
@@ -18,7 +20,7 @@ import java.util.List;
  * @param upsert whether a row whose key already exists is updated
  * @param keyMode where the primary key comes from
  * @param keyColumns the names of the primary key columns
- * @param clearMissingFields whether a column that a record lacks becomes NULL
+ * @param missingFields when a column that a record lacks becomes NULL
  * @param round whether a value with more digits than its column is rounded instead of rejected
  * @param zone the time zone of columns that have none
  */
@@ -33,7 +35,7 @@ public record SinkSettings(
         boolean evolveTables,
         boolean tolerateBadRecords,
         boolean ignoreUnknownFields,
-        boolean clearMissingFields,
+        MissingFields missingFields,
         boolean round,
         ZoneId zone) {
     private static final String ROWS = "Rows";
@@ -117,9 +119,10 @@ public record SinkSettings(
                         Setting.text(
                                         "missing.fields",
                                         "keep the value of a column that a record lacks, or clear"
-                                                + " it if the column has no default")
-                                .oneOf("keep", "clear")
-                                .orElse("keep")
+                                            + " it if the column has no default; auto clears it if"
+                                            + " the record is a replaced document")
+                                .oneOf("auto", "keep", "clear")
+                                .orElse("auto")
                                 .in(ROWS),
                         Setting.flag(
                                         "round.values",
@@ -177,7 +180,7 @@ public record SinkSettings(
                 settings.flag("auto.evolve"),
                 settings.text("errors.tolerance").equals("all"),
                 settings.text("unknown.fields").equals("ignore"),
-                settings.text("missing.fields").equals("clear"),
+                MissingFields.valueOf(settings.text("missing.fields").toUpperCase(Locale.ROOT)),
                 settings.flag("round.values"),
                 ZoneId.of(settings.text("db.timezone")));
     }
@@ -197,5 +200,17 @@ public record SinkSettings(
                         + tableName.substring(0, dot)
                         + "' in the topic's name is taken as the schema or database;"
                         + " table.name.format=${table} uses only the part after the last dot)";
+    }
+
+    /** The values of {@code missing.fields}. */
+    public enum MissingFields {
+        AUTO,
+        KEEP,
+        CLEAR;
+
+        /** Returns true if the columns that a record of these types lacks become NULL. */
+        boolean clears(FieldTypes types) {
+            return this == CLEAR || (this == AUTO && types.whole());
+        }
     }
 }

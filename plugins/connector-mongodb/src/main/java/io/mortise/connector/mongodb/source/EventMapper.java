@@ -103,7 +103,11 @@ final class EventMapper {
         byte[] value = null;
         List<Header> headers = List.of();
         if (content != null) {
-            var types = new DocumentTypes(content, documentOnly ? removedFields(event) : List.of());
+            boolean replaces =
+                    documentOnly && new BsonString("replace").equals(event.get("operationType"));
+            var types =
+                    new DocumentTypes(
+                            content, documentOnly ? removedFields(event) : List.of(), replaces);
             headers = types.headers();
             String text =
                     relaxed && !types.complete() ? content.toJson(CANONICAL) : json.apply(content);

@@ -27,12 +27,16 @@ public final class DocumentTypes {
 
     private final Map<List<String>, FieldType> types = new LinkedHashMap<>();
     private final List<String> path = new ArrayList<>();
+    private final boolean replaces;
     private boolean complete = true;
 
     /**
      * Also marks the fields that an update has {@code removed}, unless the document has them again.
+     *
+     * @param replaces true if the document has replaced another, whose fields are unknown
      */
-    public DocumentTypes(BsonDocument document, List<String> removed) {
+    public DocumentTypes(BsonDocument document, List<String> removed, boolean replaces) {
+        this.replaces = replaces;
         document.forEach(
                 (name, value) -> {
                     FieldType.Kind kind = kind(value);
@@ -85,8 +89,10 @@ public final class DocumentTypes {
         return complete;
     }
 
-    /** Returns the header that declares the types, or none if there are no types. */
+    /** Returns the header that declares the types, or none if there is nothing to declare. */
     public List<Header> headers() {
-        return types.isEmpty() ? List.of() : List.of(new FieldTypes(types).toHeader());
+        return types.isEmpty() && !replaces
+                ? List.of()
+                : List.of(new FieldTypes(types, replaces).toHeader());
     }
 }

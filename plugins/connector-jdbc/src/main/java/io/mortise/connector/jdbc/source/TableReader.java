@@ -16,6 +16,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,8 @@ final class TableReader {
     private boolean outdated;
 
     /** A row with the values of its {@link #order} columns. */
-    private record Row(List<String> place, byte @Nullable [] key, byte[] value) {}
+    private record Row(
+            List<String> place, byte @Nullable [] key, byte[] value, List<Header> headers) {}
 
     /**
      * The values of the {@link #order} columns in the last row read; empty before the first row. A
@@ -170,7 +172,7 @@ final class TableReader {
                         removeTiesWith(place, batch);
                         break;
                     }
-                    var row = new Row(place, key(rows), json.row(rows));
+                    var row = new Row(place, key(rows), json.row(rows), json.headers());
                     bytes += row.value.length;
                     batch.add(row);
                 }
@@ -220,7 +222,7 @@ final class TableReader {
                             -1,
                             row.key,
                             row.value,
-                            json.headers(),
+                            row.headers,
                             new SourcePosition(name, position())));
         }
         return records;

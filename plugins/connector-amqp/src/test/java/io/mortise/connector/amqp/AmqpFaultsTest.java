@@ -195,12 +195,13 @@ class AmqpFaultsTest {
             for (int i = 0; i < 50; i++) {
                 RABBIT.publish(stream, List.of("x".repeat(10_000)));
             }
+            RABBIT.publish(stream, List.of("last"));
             if (tolerance.equals("none")) {
                 assertThatThrownBy(() -> run.bring(records -> records.size() > 1))
                         .hasMessageContainingAll("offsets 1 to ", "--set " + stream + "=");
                 assertThat(harness.positions()).containsEntry(stream, "1");
             } else {
-                run.bring(_ -> harness.positions().get(stream).equals("51"));
+                run.bring(records -> new String(records.getLast().value(), UTF_8).equals("last"));
                 assertThat(harness.records()).hasSizeLessThan(51);
             }
         }

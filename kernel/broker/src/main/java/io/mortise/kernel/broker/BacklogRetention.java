@@ -218,10 +218,9 @@ final class BacklogRetention implements BacklogReaders {
         losses.forEach(
                 (id, loss) -> {
                     String text =
-                            "sessions or sinks may have lost messages in %d offsets, because their"
-                                    + " backlog exceeded its limit or space was short";
-                    finding(DROPPED, id, text.formatted(loss.offsets), now - loss.firstNanos)
-                            .forEach(found);
+                            "sessions or sinks may have lost messages in %d offsets, because their backlog exceeded its limit or space was short"
+                                    .formatted(loss.offsets);
+                    finding(DROPPED, id, text, now - loss.firstNanos).forEach(found);
                 });
         nearLimit.forEach(
                 (id, period) -> {

@@ -22,6 +22,7 @@
     <modules>
         <module>bom</module>
         <module>spi</module>
+        <module>secrets</module>
         <module>kernel</module>
         <module>modules/connectors</module>
         <module>modules/operations</module>
@@ -644,6 +645,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-admin-console</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-secrets</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>

@@ -20,6 +20,10 @@
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-secrets</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-log</artifactId>
         </dependency>
         <dependency>

@@ -16,6 +16,7 @@
             <useTransitiveFiltering>true</useTransitiveFiltering>
             <includes>
                 <include>io.mortise:mortise-kernel</include>
+                <include>io.mortise:mortise-secrets</include>
                 <include>org.slf4j:slf4j-jdk14</include>
                 <include>org.jspecify:jspecify</include>
             </includes>
@@ -26,6 +27,7 @@
             <useTransitiveFiltering>true</useTransitiveFiltering>
             <includes>
                 <include>io.mortise:mortise-cli</include>
+                <include>io.mortise:mortise-secrets</include>
             </includes>
         </dependencySet>
         <dependencySet>

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.manifest;
 
+import static io.mortise.secrets.SecretMask.HIDDEN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.client.ApiException;
+import io.mortise.secrets.SecretMask;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,17 +27,8 @@ import java.util.stream.Stream;
 final class ConnectorKind implements Kind {
     static final ConnectorKind INSTANCE = new ConnectorKind();
 
-    /** The placeholder that the broker returns for a secret. */
-    private static final String HIDDEN = "***";
-
     /** A part of the broker's error for a variable that is not set, or that it may not read. */
     private static final String UNAVAILABLE_VARIABLE = "refers to the environment variable";
-
-    /** Finds a password in a URL or a connection string, unless it is a reference. */
-    private static final Pattern EMBEDDED_PASSWORD =
-            Pattern.compile(
-                    "(?i)://[^/@:\\s]*+:(?!\\$\\{[^}]*+}@)[^/@\\s]++@"
-                            + "|(password|pwd|secret|token)=(?![\"']?\\$\\{)[^&;\\s]");
 
     private static final List<Field> FIELDS =
             List.of(
@@ -278,7 +271,7 @@ final class ConnectorKind implements Kind {
                 .filter(
                         it ->
                                 it.getValue().asText().equals(HIDDEN)
-                                        || EMBEDDED_PASSWORD.matcher(it.getValue().asText()).find())
+                                        || !SecretMask.secretsIn(it.getValue().asText()).isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Finds variables that nothing has replaced, and that would be stored as text. Those that would
  * open access are problems. The others are warnings, because clients can create such names, and
- * their export must stay valid. {@link SecretValue} checks the secrets.
+ * their export must stay valid. {@link ResourceReader} checks the secrets.
  */
 final class Placeholders {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");

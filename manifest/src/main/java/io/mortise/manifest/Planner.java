@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.client.ApiException;
+import io.mortise.secrets.SecretSyntax;
 
 import org.jspecify.annotations.Nullable;
 
@@ -185,12 +186,14 @@ final class Planner {
         for (Field field : kind.fields()) {
             if (field.type() == Field.Type.SECRET && resource.has(field.name())) {
                 try {
-                    body.put(
-                            field.name(),
-                            SecretValue.resolve(
-                                    resource.text(field.name()),
-                                    resource.place().source(),
-                                    secrets));
+                    String text = resource.text(field.name());
+                    String secret =
+                            SecretSyntax.resolve(
+                                    text,
+                                    (scheme, name) ->
+                                            secrets.resolve(
+                                                    resource.place().source(), scheme, name));
+                    body.put(field.name(), secret == null ? text : secret);
                 } catch (IOException unavailable) {
                     refuse(resource, field.name(), String.valueOf(unavailable.getMessage()));
                 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.secrets.SecretSyntax;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
@@ -128,7 +130,7 @@ final class ResourceReader {
                             ? JSON.booleanNode(lower.equals("true"))
                             : invalid(place, "must be true or false");
             case SECRET -> {
-                String fault = SecretValue.findFault(text);
+                String fault = findSecretFault(text);
                 yield fault == null ? JSON.textNode(text) : invalid(place, fault);
             }
             default -> {
@@ -201,5 +203,16 @@ final class ResourceReader {
     private JsonNode invalid(Place place, String message) {
         problems.add(place.problem(message));
         return JSON.nullNode();
+    }
+
+    /** Returns why a text is neither a secret nor a reference, or null if it is valid. */
+    private static @Nullable String findSecretFault(String text) {
+        if (text.isEmpty()) {
+            return "must not be empty";
+        }
+        return SecretSyntax.isPlaceholder(text) && !SecretSyntax.isReference(text)
+                ? "looks like a placeholder, and would become the secret itself. Write a reference"
+                        + " such as ${env:NAME} as the whole value"
+                : null;
     }
 }

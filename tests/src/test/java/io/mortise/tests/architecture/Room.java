@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 record Room(String folder, String root, List<String> mayUse) {
     private static final String SPI = "io.mortise.spi.";
     private static final String JSPECIFY = "org.jspecify.";
+    private static final String SECRETS = "io.mortise.secrets.";
     private static final String SLF4J = "org.slf4j.";
     private static final String NETTY = "io.netty.";
     private static final String JACKSON = "com.fasterxml.jackson.";
@@ -63,6 +64,7 @@ record Room(String folder, String root, List<String> mayUse) {
                         "io.mortise.kernel",
                         List.of(
                                 SPI,
+                                SECRETS,
                                 NETTY,
                                 SLF4J,
                                 JSPECIFY,
@@ -94,7 +96,8 @@ record Room(String folder, String root, List<String> mayUse) {
                 new Room(
                         "manifest",
                         "io.mortise.manifest",
-                        List.of("org.yaml.snakeyaml.", JACKSON, JSPECIFY)),
+                        List.of(SECRETS, "org.yaml.snakeyaml.", JACKSON, JSPECIFY)),
+                new Room("secrets", "io.mortise.secrets", List.of(JSPECIFY)),
                 new Room(
                         "cli",
                         "io.mortise.cli",

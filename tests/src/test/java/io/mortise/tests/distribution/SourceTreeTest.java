@@ -32,7 +32,15 @@ final class SourceTreeTest {
         write("distribution/pom.xml", "<parent>\n  <version>9.1</version>\n</parent>\n");
         write("pom.xml", "");
         for (String folder :
-                List.of(".mvn", "spi", "kernel", "modules", "plugins", "manifest", "cli")) {
+                List.of(
+                        ".mvn",
+                        "spi",
+                        "secrets",
+                        "kernel",
+                        "modules",
+                        "plugins",
+                        "manifest",
+                        "cli")) {
             Files.createDirectories(tree.resolve(folder));
         }
         built("9.1");

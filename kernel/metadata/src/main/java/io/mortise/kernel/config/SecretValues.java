@@ -3,6 +3,7 @@
 package io.mortise.kernel.config;
 
 import io.mortise.kernel.runtime.WholeFile;
+import io.mortise.secrets.SecretSyntax;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Reads the secrets of users.yaml and of the plugins in mortise.yaml. A value is either the secret
@@ -22,18 +21,6 @@ import java.util.regex.Pattern;
  * settings, these files belong to the operator, so they may refer to any variable and any file.
  */
 public final class SecretValues {
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file):([^{}]+)}");
-
-    /**
-     * Matches unresolved placeholders: shell or template syntax, or a reference inside other text.
-     */
-    private static final Pattern PLACEHOLDER =
-            Pattern.compile(
-                    "\\$\\{[^{}]*}|\\$?\\{\\{[^{}]*}}|<no value>|.*\\$\\{(env|file):.*|"
-                            + "\\$NAME|\\$\\(NAME\\)|\\$env:NAME|%NAME%"
-                                    .replace("NAME", "[A-Za-z_][A-Za-z0-9_]*"),
-                    Pattern.DOTALL);
-
     private final Path file;
     private final Map<String, String> environment;
 
@@ -78,7 +65,7 @@ public final class SecretValues {
 
     /** Returns why a text that is not a reference cannot be a secret, or null if it can. */
     public static @Nullable String findPlaceholder(String text) {
-        return PLACEHOLDER.matcher(text.strip()).matches()
+        return SecretSyntax.isPlaceholder(text)
                 ? "the value looks like a placeholder, and would become the secret itself."
                         + " Write ${env:NAME} or ${file:PATH} as the whole value"
                 : null;
@@ -87,30 +74,39 @@ public final class SecretValues {
     /** Returns the secret to which a setting's value refers, or null if it is not a reference. */
     private @Nullable String resolve(Section section, String key, String value)
             throws ConfigException {
-        Matcher reference = REFERENCE.matcher(value);
-        if (!reference.matches()) {
-            return null;
+        try {
+            return SecretSyntax.resolve(
+                    value, (scheme, name) -> lookUp(section, key, scheme, name));
+        } catch (IOException | InvalidPathException unavailable) {
+            throw unavailable.getCause() instanceof ConfigException fault
+                    ? fault
+                    : section.fault(key, String.valueOf(unavailable.getMessage()));
         }
-        String name = reference.group(2);
-        String secret =
-                reference.group(1).equals("env") ? environment.get(name) : file(section, key, name);
-        if (secret == null) {
-            throw section.fault(key, "the environment variable " + name + " is not set");
-        }
-        // Editors and "echo" add a line break, which is not part of the secret.
-        secret = secret.replaceFirst("[\\r\\n]+\\z", "");
-        if (secret.isEmpty()) {
-            throw section.fault(key, value + " is empty");
-        }
-        return secret;
     }
 
-    private String file(Section section, String key, String name) throws ConfigException {
+    private @Nullable String lookUp(Section section, String key, String scheme, String name)
+            throws IOException {
+        return switch (scheme) {
+            case "env" -> variable(name);
+            case "file" -> file(section, key, name);
+            default -> null;
+        };
+    }
+
+    private String variable(String name) throws IOException {
+        String value = environment.get(name);
+        if (value == null) {
+            throw new IOException("the environment variable " + name + " is not set");
+        }
+        return value;
+    }
+
+    private String file(Section section, String key, String name) throws IOException {
         try {
             Path secret = file.resolveSibling(HomePath.of(section, key, name));
             return ConfigText.decoded(secret.toString(), WholeFile.read(secret));
-        } catch (IOException | InvalidPathException unreadable) {
-            throw section.fault(key, String.valueOf(unreadable.getMessage()));
+        } catch (ConfigException fault) {
+            throw new IOException(fault);
         }
     }
 }

@@ -411,10 +411,7 @@ public final class Main {
                     millis,
                     failed);
         }
-        String console = broker.consoleNotice();
-        if (console != null) {
-            log.info(console);
-        }
+        broker.announceConsole();
     }
 
     private static void untilEnded(EmbeddedBroker broker) throws IOException, InterruptedException {

@@ -135,9 +135,10 @@ final class ConsoleTest {
 
     @Test
     @Order(2)
-    void theLinkOfTheFirstStartLogsInOnceAndEmptyPagesSayWhatToDo() throws Exception {
-        Await.until("the link", () -> broker.log().contains("#token="));
-        String token = Browser.token(broker.log());
+    void aLinkLogsInOnceAndEmptyPagesSayWhatToDo() throws Exception {
+        Await.until("the notice", () -> broker.log().contains("Console: "));
+        assertThat(broker.log()).doesNotContain("#token=");
+        String token = newToken();
         browser.step("logInByLink", token);
         browser.step("emptyPages");
         browser.step("visit", "overview");

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.plugin.Tokens;
 
 import org.junit.jupiter.api.AfterAll;
@@ -40,8 +41,12 @@ class LoginTest {
     }
 
     @Test
-    void onlyTheFirstStartPrintsALinkAndItCreatesNoUser(@TempDir Path fresh) throws Exception {
-        try (var first = LoginBroker.start(fresh)) {
+    void onlyTheFirstStartOffersALinkAndItCreatesNoUser(@TempDir Path fresh) throws Exception {
+        try (var log = new CapturedLog();
+                var first = LoginBroker.start(fresh)) {
+            first.broker().announceConsole();
+            assertThat(log.text()).contains("'mortise console' prints").doesNotContain("#token");
+
             String notice = String.valueOf(first.broker().consoleNotice());
             assertThat(notice)
                     .contains("http://localhost:" + first.broker().port("admin") + "/#token=");

@@ -18,6 +18,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.smoke.LogLines;
 
 import org.jspecify.annotations.Nullable;
@@ -166,6 +167,19 @@ final class RevokedAccessTest {
 
         restart(AUTHORITATIVE, FEWER_USERS);
 
+        assertThat(command("user list")).containsPattern("root +administrator");
+    }
+
+    @Test
+    void aGeneratedPasswordIsNotLogged() throws Exception {
+        environment.put("MORTISE_ADMIN_USER", "root");
+        try (var all = new CapturedLog()) {
+            restart("", "");
+
+            assertThat(all.text())
+                    .contains("Set its password with 'mortise user put root'")
+                    .doesNotContain("with the password");
+        }
         assertThat(command("user list")).containsPattern("root +administrator");
     }
 

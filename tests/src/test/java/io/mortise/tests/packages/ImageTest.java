@@ -93,11 +93,15 @@ final class ImageTest {
         Image image = Image.of("Container");
         assertThat(image.user()).isEqualTo("10001:10001");
         image.mount("/sys/fs/cgroup/memory.max", "max\n");
-        String password;
+        String password = "chosen4711";
         try (Guest guest = image.run()) {
             Command broker = guest.first();
-            password = broker.await("password (\\S+)\\s").group(1);
+            broker.await("Set its password with 'mortise user put admin'");
             broker.await("Mortise is ready");
+            guest.start(
+                            image.user(),
+                            "echo " + password + " | mortise user put admin --password-stdin")
+                    .succeeds();
 
             assertThat(guest.client(PUBLISH).fails()).containsIgnoringCase("refused");
             guest.client(PUBLISH + " -u admin -P " + password).succeeds();

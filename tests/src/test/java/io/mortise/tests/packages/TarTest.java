@@ -46,10 +46,10 @@ final class TarTest {
             guest.start(Guest.NOBODY, manual.get(0)).succeeds();
             Command broker = guest.start(Guest.NOBODY, manual.get(1));
             broker.await("Mortise is ready");
-            broker.await("#token=\\S+\\s");
+            String link = guest.start(Guest.NOBODY, HOME + "/bin/mortise console").succeeds();
 
             guest.client(Packages.manual("The first message").getFirst()).succeeds();
-            assertThat(guest.messagesInConsole(broker.output(), "factory")).contains("21.5");
+            assertThat(guest.messagesInConsole(link, "factory")).contains("21.5");
             assertThat(guest.start(Guest.NOBODY, HOME + "/bin/mortise topic list").succeeds())
                     .contains("factory");
             Guest.assertUsesShippedCache(broker, HOME);

@@ -18,6 +18,7 @@ import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SecretFile;
+import io.mortise.kernel.runtime.Terminal;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.LoginSessions;
@@ -30,6 +31,8 @@ import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.Comparator;
@@ -42,6 +45,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  * that outlast a member's activation: the logins and the audit log. Thread-safe.
  */
 final class ConsoleAccess {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleAccess.class);
     private static final String TOKEN_FILE = "admin.token";
     private static final List<String> THIS_MACHINE = List.of("127.0.0.1", "0.0.0.0", "::");
 
@@ -106,20 +110,40 @@ final class ConsoleAccess {
     }
 
     /**
-     * Returns the console's line for the startup log, or null if there is no console. Anyone who
-     * reads the log could use a login link in it, so a link is included only at the first start,
-     * and only if there is no administrator.
+     * Logs the console's URL. A login link goes only to a terminal, because anyone who reads it can
+     * use it.
+     */
+    void announce() {
+        String url = url();
+        if (url != null && !(offersLink() && Terminal.print(this::noticeWithLink))) {
+            LOG.info(noticeWithoutLink(url));
+        }
+    }
+
+    /**
+     * Returns the console's URL for the user who has started the broker, or null if there is no
+     * console.
      */
     @Nullable String notice() {
         String url = url();
         if (url == null) {
             return null;
         }
-        return firstStart && !hasAdministrator()
-                ? "Console: "
-                        + logins.link()
-                        + " (logs in once, within an hour; 'mortise console' prints a new link)"
-                : "Console: " + url + " ('mortise console' prints a link that logs in)";
+        return offersLink() ? noticeWithLink() : noticeWithoutLink(url);
+    }
+
+    private boolean offersLink() {
+        return firstStart && !hasAdministrator();
+    }
+
+    private String noticeWithLink() {
+        return "Console: "
+                + logins.link()
+                + " (logs in once, within an hour; 'mortise console' prints a new link)";
+    }
+
+    private static String noticeWithoutLink(String url) {
+        return "Console: " + url + " ('mortise console' prints a link that logs in)";
     }
 
     private boolean hasAdministrator() {

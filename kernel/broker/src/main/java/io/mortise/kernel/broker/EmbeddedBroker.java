@@ -120,10 +120,17 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     /**
      * Returns a message with the console's URL, or null if no console runs. At the first start it
-     * includes a login link, unless there is an administrator.
+     * includes a login link, unless there is an administrator, so do not log it.
      */
     public @Nullable String consoleNotice() {
         return lifecycle.get().console().notice();
+    }
+
+    /**
+     * Logs the console's URL, or prints {@link #consoleNotice} to the terminal if it has a link.
+     */
+    public void announceConsole() {
+        lifecycle.get().console().announce();
     }
 
     /** Returns the plugin host. */

@@ -319,9 +319,11 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         node.readiness().started();
     }
 
-    /** Returns the console's line for the log of an active node, or null. */
-    @Nullable String consoleNotice() {
-        return journal == null ? console().notice() : null;
+    /** Logs the console's URL on an active node. */
+    void announceConsole() {
+        if (journal == null) {
+            console().announce();
+        }
     }
 
     /**

@@ -268,10 +268,7 @@ final class MemberSupervisor implements AutoCloseable {
                 nodeId,
                 term,
                 TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - electedNanos));
-        String console = current.consoleNotice();
-        if (console != null) {
-            LOG.info(console);
-        }
+        current.announceConsole();
         return null;
     }
 

@@ -8,6 +8,7 @@ import io.mortise.kernel.config.FirstAdministrator;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFile.NewUser;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.runtime.Terminal;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
@@ -30,8 +31,8 @@ public final class AdministratorImport {
     private AdministratorImport() {}
 
     /**
-     * Adds the administrator and blocks until it is committed. A generated password is logged,
-     * because a container has no other way to show it.
+     * Adds the administrator and blocks until it is committed. A generated password is shown only
+     * on a terminal.
      *
      * @param conf null if the broker has no configuration directory, and therefore ignores the
      *     environment
@@ -57,15 +58,17 @@ public final class AdministratorImport {
         // Rules first: after a crash in between, the next start would find the user and add none.
         importing.add(new UsersFile(List.of(), wanted.rules()));
         importing.add(new UsersFile(List.of(user), List.of()));
-        if (wanted.password() == null) {
+        String name = wanted.name();
+        if (wanted.password() != null) {
+            LOG.info("Added the administrator '{}'", name);
+        } else if (!Terminal.print(
+                () ->
+                        "Log in as %s with the password %s (not shown again; 'mortise user put %1$s' sets another)"
+                                .formatted(name, password))) {
             LOG.warn(
-                    "Log in as {} with the password {} (not shown again; 'mortise user put {}' sets"
-                            + " another)",
-                    wanted.name(),
-                    password,
-                    wanted.name());
-        } else {
-            LOG.info("Added the administrator '{}'", wanted.name());
+                    "Added the administrator '{}'. Set its password with 'mortise user put {}'",
+                    name,
+                    name);
         }
     }
 

@@ -37,6 +37,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Every change has a name, by whichever way it came. */
 @Tag("system")
@@ -86,6 +88,35 @@ class AuditTest {
         // This route ignores its body and makes the change.
         it.call(200, mallory, "POST /logout", "{'preview': true}");
         assertThat(events("mallory")).last().asString().startsWith("http POST /api/v1/logout 200");
+    }
+
+    @Test
+    void invalidAndConflictingRequestsAreRecorded() throws Exception {
+        String carl = it.user("carl", "administrator");
+        it.call(200, carl, "POST /topics", "{'name': 'twice'}");
+        it.call(409, carl, "POST /topics", "{'name': 'twice', 'partitions': 2}");
+        it.call(400, carl, "POST /plugins", "cut off");
+
+        assertThat(events("carl"))
+                .endsWith(
+                        "http POST /api/v1/topics 409 {\"name\":\"twice\"}",
+                        "http POST /api/v1/plugins 400 null");
+    }
+
+    @Test
+    void everyRuleOfAListIsRecorded() throws Exception {
+        String lisa = it.user("lisa", "administrator");
+        List<String> patterns = IntStream.range(0, 200).mapToObj(i -> "listed-" + i).toList();
+        it.call(
+                200,
+                lisa,
+                "POST /rules",
+                patterns.stream()
+                        .map("{'principal': 'User:x', 'pattern': '%s'}"::formatted)
+                        .collect(Collectors.joining(",", "[", "]")));
+
+        assertThat(it.call(200, it.owner(), "GET /audit?user=lisa").findValuesAsText("pattern"))
+                .containsExactlyInAnyOrderElementsOf(patterns);
     }
 
     @Test

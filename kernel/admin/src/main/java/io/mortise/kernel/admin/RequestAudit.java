@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import static io.mortise.secrets.SecretMask.HIDDEN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,6 +22,7 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +54,8 @@ public final class RequestAudit {
             Set.of("password", "credential", "signingSecret", "token");
     private static final Set<String> SHOWN_OF_QUERY =
             Set.of("tenant", "id", "file", "upgrade", "force", "protocol", "filter");
-    private static final String HIDDEN = "***";
+
+    private static final String EMPTY_PART = "{\"items\":[]}";
 
     private final AuditFiles files;
     private final AuditLog log;
@@ -74,14 +78,44 @@ public final class RequestAudit {
         router.route("GET", "/audit", right, this::read);
     }
 
-    /** Records a request that changed something, may have changed something, or was denied. */
+    /** Records a request that changed something, may have changed something, or was refused. */
     void record(Caller caller, Request request, Response response) {
         int status = response.status();
         boolean done = status < 400;
-        if (changesNothing(request) || !(done || status == 401 || status == 403 || status >= 500)) {
+        if (changesNothing(request)) {
             return;
         }
-        JsonNode details = details(request, response, done);
+        if (done
+                && !request.path().equals(MESSAGES)
+                && parse(request.body()) instanceof ArrayNode list) {
+            parts(list).forEach(it -> record(caller, request, status, it));
+        } else {
+            record(caller, request, status, details(request, response, done));
+        }
+    }
+
+    /** Divides a list, without its secrets, into details that the audit log records in full. */
+    private static List<ObjectNode> parts(ArrayNode list) {
+        List<ObjectNode> parts = new ArrayList<>();
+        ObjectNode part = AdminJson.MAPPER.createObjectNode();
+        int length = EMPTY_PART.length();
+        for (JsonNode item : list) {
+            if (item instanceof ObjectNode object) {
+                int added = masked(object).toString().length() + 1;
+                if (!part.isEmpty() && length + added > AuditLog.MAX_DETAILS) {
+                    parts.add(part);
+                    part = AdminJson.MAPPER.createObjectNode();
+                    length = EMPTY_PART.length();
+                }
+                part.withArrayProperty("items").add(object);
+                length += added;
+            }
+        }
+        parts.add(part);
+        return parts;
+    }
+
+    private void record(Caller caller, Request request, int status, @Nullable JsonNode details) {
         Map<String, String> query = new HashMap<>(request.query());
         query.keySet().retainAll(SHOWN_OF_QUERY);
         TenantId own = caller.principal().tenant();
@@ -154,6 +188,11 @@ public final class RequestAudit {
         if (outcome != null) {
             body.setAll(outcome);
         }
+        return masked(body);
+    }
+
+    /** Replaces the secrets in a body, and returns it. */
+    private static ObjectNode masked(ObjectNode body) {
         SECRETS.stream().filter(body::has).forEach(name -> body.put(name, HIDDEN));
         // Any connector setting may contain a secret, for example in a URL.
         if (body.get("settings") instanceof ObjectNode settings) {
@@ -175,8 +214,12 @@ public final class RequestAudit {
     }
 
     private static @Nullable ObjectNode object(byte[] json) {
+        return parse(json) instanceof ObjectNode object ? object : null;
+    }
+
+    private static @Nullable JsonNode parse(byte[] json) {
         try {
-            return AdminJson.MAPPER.readTree(json) instanceof ObjectNode object ? object : null;
+            return AdminJson.MAPPER.readTree(json);
         } catch (IOException noJson) {
             return null;
         }

@@ -1604,5 +1604,5 @@ components:
         method: {type: string}
         path: {type: string}
         query: {$ref: '#/components/schemas/Texts'}
-        details: {type: [object, 'null'], additionalProperties: true, description: 'The request body, without secrets and payloads'}
+        details: {type: [object, 'null'], additionalProperties: true, description: 'The request body, without secrets and payloads. A list is in `items`, and a long one continues in further events'}
         status: {type: integer}

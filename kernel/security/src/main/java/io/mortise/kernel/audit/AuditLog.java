@@ -35,7 +35,9 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_CHARACTERS = 512;
-    private static final int MAX_DETAILS = 4_096;
+
+    /** The length of the longest details, as JSON, that are recorded in full. */
+    public static final int MAX_DETAILS = 4_096;
 
     /**
      * An audited action.
@@ -59,7 +61,8 @@ public final class AuditLog {
 
     private final AuditFiles files;
     private final Clock clock;
-    private final Set<String> refusals = new HashSet<>();
+    private final Set<String> denials = new HashSet<>();
+    private final Set<String> failures = new HashSet<>();
     private final Set<String> routines = new HashSet<>();
     private long minuteEndNanos;
 
@@ -99,7 +102,7 @@ public final class AuditLog {
 
     /** Records a change or a refusal. Identical refusals are recorded once a minute. */
     public void record(Event event) {
-        if (event.status() < 400 || isNew(refusals, event)) {
+        if (event.status() < 400 || isNew(refusalsLike(event), event)) {
             write(event);
         }
     }
@@ -108,15 +111,24 @@ public final class AuditLog {
      * Records a frequent action, such as publishing. Identical events are recorded once a minute.
      */
     public void recordRoutine(Event event) {
-        if (isNew(event.status() < 400 ? routines : refusals, event)) {
+        if (isNew(event.status() < 400 ? routines : refusalsLike(event), event)) {
             write(event);
         }
+    }
+
+    /**
+     * Invalid requests have a limit of their own, so that they cannot hide a denial or a failed
+     * login.
+     */
+    private Set<String> refusalsLike(Event event) {
+        return event.status() == 401 || event.status() == 403 ? denials : failures;
     }
 
     private synchronized boolean isNew(Set<String> seen, Event event) {
         long now = clock.nanoTime();
         if (now - minuteEndNanos >= 0) {
-            refusals.clear();
+            denials.clear();
+            failures.clear();
             routines.clear();
             minuteEndNanos = now + MINUTE_NANOS;
         }

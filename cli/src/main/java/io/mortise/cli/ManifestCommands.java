@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The commands {@code export}, {@code diff} and {@code apply}. */
 final class ManifestCommands {
@@ -43,6 +44,13 @@ final class ManifestCommands {
                 description = "Omits the users' secrets, so that 'apply' keeps the stored ones.")
         private boolean keepPasswords;
 
+        @Option(
+                names = "--allow-omissions",
+                description =
+                        "Exports even if there are restrictions that a manifest cannot declare,"
+                                + " such as bans.")
+        private boolean allowOmissions;
+
         @Override
         Duration timeout() {
             return HttpAdminApi.USUAL_TIMEOUT;
@@ -51,6 +59,18 @@ final class ManifestCommands {
         @Override
         void run(ControlClient broker) {
             Export export = Export.of(broker.api(), broker.tenant(), prefix == null ? "" : prefix);
+            if (!allowOmissions && !export.omittedRestrictions().isEmpty()) {
+                throw CommandFailure.refused(
+                        export.omittedRestrictions().stream()
+                                .map(it -> "  " + Printable.line(it) + "\n")
+                                .collect(
+                                        Collectors.joining(
+                                                "",
+                                                "a broker that is set up from this export would"
+                                                        + " allow more, because it omits:\n",
+                                                "Give --allow-omissions, and copy these"
+                                                        + " yourself")));
+            }
             if (prefix != null && prefix.isEmpty()) {
                 export = export.withEmptyPrefix();
             }

@@ -23,8 +23,10 @@ import java.util.stream.Collectors;
 public final class Export {
     private final ObjectNode document;
     private final List<String> warnings;
+    private final List<String> omittedRestrictions;
 
-    private Export(ObjectNode document, List<String> warnings) {
+    private Export(ObjectNode document, List<String> warnings, List<String> omittedRestrictions) {
+        this.omittedRestrictions = omittedRestrictions;
         this.document = document;
         this.warnings = warnings;
     }
@@ -80,8 +82,9 @@ public final class Export {
         if (document.path(TenantKind.INSTANCE.section()).isEmpty()) {
             document.remove(TenantKind.INSTANCE.section());
         }
-        warnings.addAll(Omissions.of(scope, tenant != null, prefix));
-        return new Export(document, List.copyOf(warnings));
+        Omissions omissions = Omissions.of(scope, tenant != null, prefix);
+        warnings.addAll(omissions.warnings());
+        return new Export(document, List.copyOf(warnings), omissions.restrictions());
     }
 
     /** Returns the sections whose lists the broker may have filtered, which it does silently. */
@@ -109,7 +112,7 @@ public final class Export {
         for (JsonNode user : copy.path(UserKind.INSTANCE.section())) {
             ((ObjectNode) user).remove(List.of("password", "credential", "signingSecret"));
         }
-        return new Export(copy, warnings);
+        return new Export(copy, warnings, omittedRestrictions);
     }
 
     /**
@@ -130,12 +133,17 @@ public final class Export {
         extended.addFirst(
                 "the prefix is empty, so this export has the whole tenant and cannot be applied"
                         + " with --prune. To prune the whole tenant, export without --prefix");
-        return new Export(copy, List.copyOf(extended));
+        return new Export(copy, List.copyOf(extended), omittedRestrictions);
     }
 
     /** Returns what the export lacks, and why. Show it to the user. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Returns the restrictions that a broker would lack if it were set up from this export. */
+    public List<String> omittedRestrictions() {
+        return omittedRestrictions;
     }
 
     /** Returns the document, as {@link Manifest#of} reads it. */

@@ -21,17 +21,18 @@ final class Omissions {
 
     private final TenantApi api;
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> restrictions = new ArrayList<>();
 
     private Omissions(TenantApi api) {
         this.api = api;
     }
 
     /**
-     * Returns a warning for each omission.
+     * Finds the omissions of an export.
      *
      * @param tenantChosen false if the user may take the export for that of the whole broker
      */
-    static List<String> of(TenantApi api, boolean tenantChosen, String prefix) {
+    static Omissions of(TenantApi api, boolean tenantChosen, String prefix) {
         var omissions = new Omissions(api);
         omissions.check("bans", omissions::findBans);
         omissions.check(PROTOCOL_SETTINGS, () -> omissions.findTenantSettings(prefix));
@@ -40,7 +41,22 @@ final class Omissions {
         } else if (!tenantChosen) {
             omissions.check("other tenants", omissions::findOtherTenants);
         }
-        return omissions.warnings;
+        return omissions;
+    }
+
+    /** Returns a warning for each omission. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the restrictions that are known to exist, and that no manifest can declare. */
+    List<String> restrictions() {
+        return List.copyOf(restrictions);
+    }
+
+    private void addRestriction(String subject) {
+        restrictions.add(subject);
+        add(subject);
     }
 
     /** A refusal does not fail the export, which needs none of these requests. */
@@ -64,7 +80,7 @@ final class Omissions {
 
     private void findBans() {
         if (!api.get("/bans?limit=1").path("bans").isEmpty()) {
-            add("the bans; see 'mortise ban list'");
+            addRestriction("the bans; see 'mortise ban list'");
         }
     }
 
@@ -73,7 +89,7 @@ final class Omissions {
         if (!tenant.has("restrictions")) {
             addUnknown(PROTOCOL_SETTINGS, "the broker is of an earlier release");
         }
-        tenant.path("restrictions").forEach(it -> add(it.asText()));
+        tenant.path("restrictions").forEach(it -> addRestriction(it.asText()));
         if (!prefix.isEmpty() && tenant.path("isolated").asBoolean()) {
             add("the isolation and the quotas of the tenant, because it has a prefix");
         }

@@ -114,7 +114,7 @@ final class ExportTest extends TenantFixture {
     void exportNamesTheSettingsOfAVirtualHostThatItOmits() throws Exception {
         tenant = "prod";
         putWithRabbitMqApi("/vhosts/prod", "{}");
-        assertThat(export())
+        assertThat(broker.run("export --allow-omissions --tenant prod").ok())
                 .contains("# this export omits the declaration of the AMQP virtual host")
                 .doesNotContain("permissions", "limits");
 
@@ -124,10 +124,12 @@ final class ExportTest extends TenantFixture {
         putWithRabbitMqApi("/vhost-limits/prod/max-queues", "{'value': 5}");
         putWithRabbitMqApi("/user-limits/ada/max-channels", "{'value': 5}");
 
-        assertThat(broker.run("export --tenant prod").exits(0).err())
+        assertThat(broker.run("export --tenant prod").exits(1).err())
+                .contains("topic permissions", "--allow-omissions");
+        assertThat(broker.run("export --allow-omissions --tenant prod").exits(0).err())
                 .contains("topic permissions", "limits of the AMQP virtual host")
                 .doesNotContain("other tenants", "limits of users");
-        assertThat(broker.run("export").exits(0).err())
+        assertThat(broker.run("export --allow-omissions").exits(0).err())
                 .contains("other tenants", "prod", "limits of users")
                 .doesNotContain("topic permissions");
     }
@@ -155,7 +157,7 @@ final class ExportTest extends TenantFixture {
                     "topic=t readQueueNums=1 writeQueueNums=1 perm=2",
                     "");
 
-            assertThat(open.run("export").exits(0).err())
+            assertThat(open.run("export --allow-omissions").exits(0).err())
                     .contains(
                             "Kafka's client quotas",
                             "RocketMQ's topic permissions",
@@ -172,7 +174,11 @@ final class ExportTest extends TenantFixture {
             owner.send("PUT", "/bans/client/stolen?tenant=banning", null);
         }
 
-        assertThat(export()).contains("omits the bans");
+        Outcome refused = broker.run("export --tenant banning").exits(1);
+        assertThat(refused.out()).isEmpty();
+        assertThat(refused.err()).contains("the bans", "--allow-omissions");
+        assertThat(broker.run("export --allow-omissions --tenant banning").ok())
+                .contains("omits the bans");
         assertThat(runAs("app@$T", "export").exits(0).err())
                 .contains("omits any bans")
                 .doesNotContain("protocols");
@@ -242,14 +248,14 @@ connectors:
     @Test
     void userWithoutAPasswordIsExportedWithoutOne() throws Exception {
         putWithRabbitMqApi("/users/device", "{'password_hash': '', 'tags': ''}");
-        String export = broker.run("export --prefix device").ok();
+        String export = broker.run("export --allow-omissions --prefix device").ok();
         String apply = "apply " + broker.file(export);
 
         assertThat(broker.run(apply).ok()).isEqualTo(NO_CHANGES);
 
         broker.run("apply --prune " + broker.file("prefix: device\nusers: []")).ok();
         assertThat(broker.run(apply).ok()).startsWith("+ user device");
-        assertThat(broker.run("export --prefix device").ok()).isEqualTo(export);
+        assertThat(broker.run("export --allow-omissions --prefix device").ok()).isEqualTo(export);
     }
 
     private static void putWithRabbitMqApi(String path, String body) throws Exception {

@@ -27,7 +27,13 @@ class DeadLetterRightsTest extends TenantFixture {
     /** Creates a user who may use all queues and exchanges, but only the topic "orders". */
     private Account clerk(String tenant) {
         Account clerk = new Account("clerk@" + tenant, tenant).create(broker, "none");
-        for (String right : List.of("queue *", "exchange *", "topic orders", "cluster *")) {
+        for (String right :
+                List.of(
+                        "queue *",
+                        "exchange *",
+                        "topic orders",
+                        "cluster *",
+                        "cluster management")) {
             command(
                     0,
                     "acl add --tenant %s --user %s --resource %s"
@@ -192,7 +198,7 @@ class DeadLetterRightsTest extends TenantFixture {
             device.publish("orders/end", "end");
             assertThat(device.receiveUntil("end")).containsExactly("end");
         }
-        assertThat(command(0, "export --tenant quay"))
+        assertThat(command(0, "export --allow-omissions --tenant quay"))
                 .contains("this export omits the authors of AMQP's dead letter routes");
     }
 
@@ -308,7 +314,8 @@ class DeadLetterRightsTest extends TenantFixture {
 
         call(clerk("gate"), 201, "PUT", "/api/policies/gate/p", keyPolicy("wages"));
 
-        assertThat(command(0, "export --tenant gate")).contains("this export omits " + restriction);
+        assertThat(command(0, "export --allow-omissions --tenant gate"))
+                .contains("this export omits " + restriction);
         assertThat(call(root, 200, "GET", "/api/definitions", ""))
                 .contains("mortise_omitted", "vhost 'gate': " + restriction);
     }

@@ -19,6 +19,9 @@ import java.util.function.UnaryOperator;
  */
 @ProviderType
 public interface UserStore {
+    /** The {@link #serial} of a user who is not stored. */
+    long NOT_STORED = -1;
+
     /** Returns the stored user, or null if there is none. */
     @Nullable StoredUser find(TenantId tenant, String name);
 
@@ -35,6 +38,15 @@ public interface UserStore {
      * clients.
      */
     boolean isEmpty();
+
+    /**
+     * Returns a number that stays the same as long as a user exists, and that no later user of the
+     * name has. Store it with whatever acts for a user beyond a connection.
+     *
+     * @return {@link #NOT_STORED} if there is no such user, and 0 for a user who was created before
+     *     all nodes ran 0.10.0
+     */
+    long serial(TenantId tenant, String name);
 
     /** Returns all users of a tenant. */
     Collection<StoredUser> all(TenantId tenant);

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +62,14 @@ public final class MemoryAccessControl implements AccessControl {
     private static final class MemoryUsers implements UserStore {
         private final List<StoredUser> all = new ArrayList<>();
         private final List<Listener> listeners = new ArrayList<>();
+        private final Map<Principal, Long> removals = new HashMap<>();
+
+        @Override
+        public synchronized long serial(TenantId tenant, String name) {
+            return find(tenant, name) == null
+                    ? NOT_STORED
+                    : removals.getOrDefault(new Principal(tenant, name, false), 0L);
+        }
 
         @Override
         public synchronized @Nullable StoredUser find(TenantId tenant, String name) {
@@ -92,6 +102,7 @@ public final class MemoryAccessControl implements AccessControl {
         @Override
         public synchronized CompletionStage<Void> remove(TenantId tenant, String name) {
             all.remove(find(tenant, name));
+            removals.merge(new Principal(tenant, name, false), 1L, Long::sum);
             listeners.forEach(it -> it.changed(tenant, name));
             return CompletableFuture.completedFuture(null);
         }

@@ -55,6 +55,44 @@ class DeniedTopicsInCopiesTest extends DenialFixture {
     }
 
     @Test
+    void theTopicOfAStreamIsOpenUntilItCanHoldACopy() throws Exception {
+        Account boss = tenant("firm");
+        Account bob = new Account("bob@firm", "firm").create(broker, "reader");
+        for (String resource : List.of("topic", "queue", "exchange")) {
+            command(
+                    0,
+                    "acl add --tenant firm --deny --user bob@firm --type prefix hr- --resource "
+                            + resource);
+        }
+        try (Connection connection = boss.amqp(broker)) {
+            Channel channel = connection.createChannel();
+            List<String> streams = List.of("bound", "parked", "moved");
+            for (String stream : streams) {
+                channel.queueDeclare(stream, true, false, false, Map.of("x-queue-type", "stream"));
+                publish(channel, "", stream, "invoice");
+                assertThat(fetchFirst(bob, "amq.queue." + stream)).isEqualTo("invoice");
+            }
+
+            channel.queueDeclare("relay", true, false, false, relayTo("", "parked"));
+            channel.queueDeclare("waiting", true, false, false, Map.of());
+            for (String queue : List.of("bound", "relay", "waiting")) {
+                channel.queueBind(queue, "amq.topic", "hr-pay.#");
+            }
+            publish(channel, "amq.topic", "hr-pay.may", "secret");
+            Await.until("the message", () -> preview(boss, "waiting").contains("secret"));
+            command(0, "queue move waiting --to moved --tenant firm");
+
+            for (String stream : streams) {
+                String topic = "amq.queue." + stream;
+                Await.until(
+                        "the copy", () -> get(boss, "/messages?topic=" + topic).contains("secret"));
+                assertThatThrownBy(() -> fetchFirst(bob, topic))
+                        .isInstanceOf(TopicAuthorizationException.class);
+            }
+        }
+    }
+
+    @Test
     void theCopiesOfADeniedTopicNeedARuleThatNamesTheirTopic() throws Exception {
         List<String> topics = copySecret(tenant("mint"));
         Account bob = new Account("bob@mint", "mint").create(broker, "reader");

@@ -298,6 +298,14 @@ class TapRightsTest extends TenantFixture {
 
             try (Connection reader = subscriber("dock").amqp(broker)) {
                 assertThat(drain(reader, "own")).isEmpty();
+
+                channel.queueUnbind("own-relay", "amq.topic", "amq%2Edefault.payroll");
+                publish(channel, "", "own-relay", "open");
+                Await.until("the second dead letter", () -> count(channel, "own") == 2);
+                assertThat(drain(reader, "own")).containsExactly("open");
+
+                channel.queueDelete("own-relay");
+                assertThat(drain(reader, "own")).isEmpty();
             }
             assertThat(drain(owner, "own")).containsExactly("secret");
         }

@@ -82,10 +82,10 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
                 started, opened, services.running().add(scope.descriptor().id(), started));
     }
 
-    /** Returns true for the AMQP plugin of a release before 0.9.0. */
+    /** Returns true for the AMQP plugin of a release before 0.10.0, which does not mark streams. */
     private static boolean ignoresCopyMarks(PluginDescriptor plugin) {
         return plugin.id().equals(CopyFreeTopics.OWNER)
-                && plugin.version().matches("0\\.[0-8]\\..*");
+                && plugin.version().matches("0\\.[0-9]\\..*");
     }
 
     /** Calls the start method of one SPI interface with its context. */

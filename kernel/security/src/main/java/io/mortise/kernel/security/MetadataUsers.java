@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -85,6 +86,11 @@ public final class MetadataUsers implements UserStore {
     }
 
     @Override
+    public long serial(TenantId tenant, String name) {
+        return UserSerials.of(metadata.image(), new Principal(tenant, name, false));
+    }
+
+    @Override
     public boolean isEmpty() {
         return metadata.image().users().isEmpty();
     }
@@ -104,7 +110,7 @@ public final class MetadataUsers implements UserStore {
 
     /** Returns the decision of {@link #put}. */
     Metadata.Decision<Void> putting(StoredUser user) {
-        return image -> change(image, user.tenant(), user.name(), record(image, user));
+        return image -> Change.of(storing(image, user));
     }
 
     @Override
@@ -123,23 +129,32 @@ public final class MetadataUsers implements UserStore {
             if (Objects.equals(was, next)) {
                 return Change.of(List.of());
             }
-            MetadataRecord record =
+            return Change.of(
                     next == null
-                            ? new UserRemoved(tenant.name(), name)
-                            : record(image, new StoredUser(tenant, name, next.text()));
-            return change(image, tenant, name, record);
+                            ? removal(image, new Principal(tenant, name, false))
+                            : storing(image, new StoredUser(tenant, name, next.text())));
         };
     }
 
-    /** A user who is created or removed does not keep the groups that the name had before. */
-    private static Change<Void> change(
-            MetadataImage image, TenantId tenant, String name, MetadataRecord record) {
-        List<MetadataRecord> records = new ArrayList<>(List.of(record));
-        if (record instanceof UserRemoved
-                || image.users().find(new UserKey(tenant, name)) == null) {
-            records.addAll(Membership.removal(image, new Principal(tenant, name, false)));
+    /** A new user gets neither the groups nor the serial that the name had before. */
+    private List<MetadataRecord> storing(MetadataImage image, StoredUser user) {
+        List<MetadataRecord> records = new ArrayList<>(List.of(record(image, user)));
+        if (image.users().find(new UserKey(user.tenant(), user.name())) == null) {
+            var created = new Principal(user.tenant(), user.name(), false);
+            records.addAll(Membership.removal(image, created));
+            if (metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+                records.add(UserSerials.creation(image, created));
+            }
         }
-        return Change.of(records);
+        return records;
+    }
+
+    private static List<MetadataRecord> removal(MetadataImage image, Principal user) {
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new UserRemoved(user.tenant().name(), user.name()));
+        records.addAll(Membership.removal(image, user));
+        records.addAll(UserSerials.removal(image, user));
+        return records;
     }
 
     private MetadataRecord record(MetadataImage image, StoredUser user) {
@@ -202,8 +217,7 @@ public final class MetadataUsers implements UserStore {
                 throw new RefusedException(
                         Reason.UNKNOWN_RESOURCE, "there is no user '" + name + "'");
             }
-            var removal = new UserRemoved(tenant.name(), name);
-            var records = new ArrayList<>(change(image, tenant, name, removal).records());
+            var records = new ArrayList<>(removal(image, new Principal(tenant, name, false)));
             if (!keepRules) {
                 AccessRules.grantsTo(image, tenant, name)
                         .forEach(it -> records.add(new MetadataRecord.RuleRemoved(it.id())));

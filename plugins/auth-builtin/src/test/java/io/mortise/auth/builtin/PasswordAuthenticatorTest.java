@@ -234,6 +234,11 @@ class PasswordAuthenticatorTest {
         }
 
         @Override
+        public long serial(TenantId tenant, String name) {
+            return users.containsKey(name) ? 0 : NOT_STORED;
+        }
+
+        @Override
         public boolean isEmpty() {
             return users.isEmpty();
         }

@@ -14,11 +14,13 @@ import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Principal;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -152,12 +154,23 @@ public final class AdministeredQueues implements ProtocolQueues {
         }
         // Use the address that only this queue reads. The exchange would route to every bound queue
         // again.
-        return host.keeper()
-                .publish(
-                        InboundMapping.message(
-                                host.addressOf(name),
-                                headers,
-                                Unpooled.copiedBuffer(message.payload())));
+        Address address = host.addressOf(name);
+        if (!queue.isStream()) {
+            return host.keeper()
+                    .publish(
+                            InboundMapping.message(
+                                    address, headers, Unpooled.copiedBuffer(message.payload())));
+        }
+        byte[] payload = ByteBufUtil.getBytes(message.payload());
+        return host.admitCopies(queue)
+                .thenCompose(
+                        _ ->
+                                host.keeper()
+                                        .publish(
+                                                InboundMapping.message(
+                                                        address,
+                                                        headers,
+                                                        Unpooled.wrappedBuffer(payload))));
     }
 
     private static CompletionStage<Void> refused(Reason reason, String message) {

@@ -18,9 +18,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Records which topics of exchanges have received a copy: a dead letter that came from a topic of
- * {@code amq.topic}. The kernel lets a user who is denied some topic read those that have not (ADR
- * 109). Thread-safe.
+ * Records which topics of exchanges and streams may have received a copy: a dead letter that came
+ * from a topic of {@code amq.topic}, or in a stream also what a binding or an operator has put
+ * there. The kernel lets a user who is denied some topic read those that have not (ADR 109).
+ * Thread-safe.
  *
  * <p>A topic gets the mark {@code none} when this plugin has created it, unless it has a mark
  * already. The mark {@code some} is committed before the first copy is appended. Both are
@@ -87,6 +88,13 @@ final class CopyMarks {
         return replace(key, NONE.equals(find(key)) ? NONE : null, SOME);
     }
 
+    /** Completes when copies may be appended to a topic. */
+    CompletionStage<Void> admitted(Key key) {
+        return admit(key)
+                ? CompletableFuture.completedFuture(null)
+                : markCopied(key).thenCompose(_ -> admitted(key));
+    }
+
     /** Removes the marks of topics that two successive sweeps find deleted. */
     void sweep(Predicate<Key> isDeleted) {
         snapshot()
@@ -130,10 +138,12 @@ final class CopyMarks {
         return marks.get(key);
     }
 
-    /** The topics of queues and streams receive copies from bindings too, and are never marked. */
+    /** The topic that all other queues share is never marked. */
     private boolean isMarkable(Key key) {
-        return Addresses.isTopicOfExchanges(key.topic())
-                && featureLevel.getAsInt() >= DeadLetterRights.FEATURE_LEVEL;
+        return Addresses.isTopicOfStream(key.topic())
+                ? featureLevel.getAsInt() >= DeadLetterRights.SERIALS_LEVEL
+                : Addresses.isTopicOfExchanges(key.topic())
+                        && featureLevel.getAsInt() >= DeadLetterRights.FEATURE_LEVEL;
     }
 
     private CompletionStage<Boolean> replace(

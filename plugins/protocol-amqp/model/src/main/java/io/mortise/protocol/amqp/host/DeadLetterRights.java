@@ -18,6 +18,7 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ import java.util.function.Predicate;
 public final class DeadLetterRights {
     /** The feature level from which authors and {@link CopyMarks} are stored. */
     static final int FEATURE_LEVEL = 17;
+
+    /** The feature level from which the serials of authors and the marks of streams are stored. */
+    static final int SERIALS_LEVEL = 23;
 
     private final ProtocolContext context;
     private final Security security;
@@ -84,18 +88,36 @@ public final class DeadLetterRights {
         if (user.isBroker() || context.broker().featureLevel() < FEATURE_LEVEL) {
             return withoutAuthor;
         }
-        boolean stored = !user.anonymous() && isStored(context, user);
+        long serial = serial(context, user);
+        boolean stored = serial != UserStore.NOT_STORED;
         if (!stored && withoutAuthor.hasDenial(AccessRule::isForGroup)) {
             return withoutAuthor;
         }
-        var author = new RouteAuthor(user.name(), user.anonymous(), host, needsGrants && stored);
+        if (context.broker().featureLevel() < SERIALS_LEVEL) {
+            serial = RouteAuthor.impliedSerial(needsGrants && stored);
+        }
+        var author =
+                new RouteAuthor(user.name(), user.anonymous(), host, needsGrants && stored, serial);
         return new DeadLetterRights(context, user, host, needsGrants, author);
     }
 
-    private static boolean isStored(ProtocolContext context, Principal user) {
-        var users = context.accessControl().users();
-        return users.find(user.tenant(), user.name()) != null
-                || users.find(TenantId.DEFAULT, user.name()) != null;
+    /** A user of the default tenant can act in other virtual hosts. */
+    private static long serial(ProtocolContext context, Principal user) {
+        if (user.anonymous()) {
+            return UserStore.NOT_STORED;
+        }
+        UserStore users = context.accessControl().users();
+        long own = users.serial(user.tenant(), user.name());
+        return own == UserStore.NOT_STORED ? users.serial(TenantId.DEFAULT, user.name()) : own;
+    }
+
+    /** Checks that the author still exists. A later user of its name does not count. */
+    @Nullable String refusalOfAuthor() {
+        return author == null
+                        || author.serial() == UserStore.NOT_STORED
+                        || author.serial() == serial(context, user)
+                ? null
+                : "its author, user '%s', has been deleted".formatted(user.name());
     }
 
     /** Returns the rights of the author of an existing route. */

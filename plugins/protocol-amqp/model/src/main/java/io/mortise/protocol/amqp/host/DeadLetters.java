@@ -231,8 +231,7 @@ final class DeadLetters {
             then.accept(Outcome.DENIED);
             return null;
         }
-        String topic = routed.origins().isEmpty() ? null : found.topicOfExchange();
-        if (topic != null) {
+        for (String topic : routed.origins().isEmpty() ? List.<String>of() : found.topics()) {
             var key = new CopyMarks.Key(host.tenant(), topic);
             if (!host.copyMarks().admit(key)) {
                 return host.copyMarks().markCopied(key);

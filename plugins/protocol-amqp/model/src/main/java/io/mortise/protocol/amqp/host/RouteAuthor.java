@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.host;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.UserStore;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,8 +16,19 @@ import java.util.Map;
  *
  * @param host the address from which the user has set it
  * @param needsGrants false if only the user's denials apply to each dead letter
+ * @param serial the user's {@link UserStore#serial}
  */
-public record RouteAuthor(String user, boolean anonymous, String host, boolean needsGrants) {
+public record RouteAuthor(
+        String user, boolean anonymous, String host, boolean needsGrants, long serial) {
+    private static final String SERIAL = "serial";
+
+    /**
+     * Returns the serial of an author that is stored without one. Only a stored user needs grants.
+     */
+    static long impliedSerial(boolean needsGrants) {
+        return needsGrants ? 0 : UserStore.NOT_STORED;
+    }
+
     Principal in(TenantId tenant) {
         return new Principal(tenant, user, anonymous);
     }
@@ -28,16 +40,23 @@ public record RouteAuthor(String user, boolean anonymous, String host, boolean n
         fields.put("anonymous", anonymous);
         fields.put("host", host);
         fields.put("needs-grants", needsGrants);
+        if (serial != impliedSerial(needsGrants)) {
+            fields.put(SERIAL, Long.toString(serial));
+        }
         return StoredDefinition.write(FieldTable.of(fields));
     }
 
     /** Parses the result of {@link #text}. */
     static RouteAuthor of(String text) {
         FieldTable fields = StoredDefinition.read(text);
+        boolean needsGrants = StoredDefinition.flag(fields, "needs-grants");
         return new RouteAuthor(
                 StoredDefinition.string(fields, "user"),
                 StoredDefinition.flag(fields, "anonymous"),
                 StoredDefinition.string(fields, "host"),
-                StoredDefinition.flag(fields, "needs-grants"));
+                needsGrants,
+                fields.get(SERIAL) == null
+                        ? impliedSerial(needsGrants)
+                        : Long.parseLong(StoredDefinition.string(fields, SERIAL)));
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.Deaths;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -61,7 +62,10 @@ final class RouteCheck {
             return null;
         }
         DeadLetterRights ofAuthor = rightsOf(author);
-        String refusal = entersTopic ? ofAuthor.refusalOfOrigins(routed.origins()) : null;
+        String refusal = ofAuthor.refusalOfAuthor();
+        if (refusal == null && entersTopic) {
+            refusal = ofAuthor.refusalOfOrigins(routed.origins());
+        }
         return refusal != null
                 ? refusal
                 : ofAuthor.refusalOfKeys(routed.letter().keys().all(), entersTopic);
@@ -94,8 +98,12 @@ final class RouteCheck {
         }
         StoredMessage stored = routed.stored();
         return stored != null
-                        && (host.table().hasTaps() || wasParked(routed.letter()))
-                        && (targets.chosen() || targets.topicOfExchange() != null)
+                        && (host.table().hasTaps()
+                                || wasParked(routed.letter())
+                                || !routed.letter().tappedQueues().isEmpty())
+                        && (targets.chosen()
+                                || targets.topics().stream()
+                                        .anyMatch(Addresses::isTopicOfExchanges))
                 ? refusalOfTaps(queue, stored, authors)
                 : null;
     }
@@ -116,6 +124,10 @@ final class RouteCheck {
                     + " did not record its author";
         }
         for (RouteAuthor author : authors) {
+            String deleted = rightsOf(author).refusalOfAuthor();
+            if (deleted != null && !TapFilter.withoutRights(host, queue).test(stored)) {
+                return deleted;
+            }
             var taps =
                     new TapRights(
                             context.broker().security(),

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.mapping.Addresses.Origin;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.broker.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -53,8 +54,7 @@ final class TapFilter implements Predicate<StoredMessage> {
 
     @Override
     public boolean test(StoredMessage message) {
-        return !virtualHost.table().hasTaps()
-                || (allowsAddress(message) && allowsFormerQueues(message));
+        return (!virtualHost.table().hasTaps() || allowsAddress(message)) && allowsHistory(message);
     }
 
     private boolean allowsAddress(StoredMessage message) {
@@ -83,17 +83,26 @@ final class TapFilter implements Predicate<StoredMessage> {
                 .contains(queue);
     }
 
-    /** A dead letter has lost its address, so it needs the right to every tap on its way. */
-    private boolean allowsFormerQueues(StoredMessage message) {
+    /**
+     * A dead letter has lost its address, so it needs the right to every tap on its way. Its
+     * history also names a tapped queue after the tap has been removed.
+     */
+    private boolean allowsHistory(StoredMessage message) {
         if (mapping == null) {
             mapping = new OutboundMapping();
         }
-        for (String former : DeadLetter.formerQueues(mapping, message)) {
-            if (!tapsOf(former).stream().allMatch(mayTap)) {
-                return false;
-            }
-        }
-        return true;
+        DeadLetter letter = DeadLetter.read(mapping, message);
+        return letter == null
+                || (letter.tappedQueues().stream().allMatch(this::mayReadQueue)
+                        && (!virtualHost.table().hasTaps()
+                                || letter.formerQueues().stream()
+                                        .flatMap(it -> tapsOf(it).stream())
+                                        .allMatch(mayTap)));
+    }
+
+    private boolean mayReadQueue(String name) {
+        return mayRead.test(
+                new Origin(Exchange.DEFAULT, name), virtualHost.addressOf(name).toString());
     }
 
     private List<Binding> tapsOf(String queue) {

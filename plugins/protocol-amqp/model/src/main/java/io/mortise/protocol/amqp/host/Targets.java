@@ -133,15 +133,12 @@ public record Targets(
         return !queues.isEmpty() || !refusing.isEmpty();
     }
 
-    /**
-     * Returns the topic of an exchange to which the message is appended, or null if there is none.
-     */
-    @Nullable String topicOfExchange() {
+    /** Returns the topics to which the message is appended. */
+    List<String> topics() {
         return Stream.concat(addresses.stream(), delayed.stream())
                 .map(it -> Addresses.topicOfShared(it.toString()))
-                .filter(Addresses::isTopicOfExchanges)
-                .findFirst()
-                .orElse(null);
+                .distinct()
+                .toList();
     }
 
     /** Returns the number of appends. */

@@ -351,11 +351,7 @@ public final class VirtualHost {
                     }
                     boolean isStream = StreamArguments.isStream(wanted.arguments());
                     CompletionStage<Void> ready =
-                            isStream
-                                    ? streams.create(
-                                            wanted,
-                                            keeper.policies(wanted.name(), wanted.arguments()))
-                                    : filters.defaultTopic(executor);
+                            isStream ? createStream(wanted) : filters.defaultTopic(executor);
                     List<AddressFilter> bound =
                             isStream ? List.of() : List.of(Addresses.filterOfQueue(wanted.name()));
                     QueueSettings settings =
@@ -364,6 +360,24 @@ public final class VirtualHost {
                     return ready.thenCompose(_ -> create(spec, wanted.arguments(), bound, executor))
                             .thenCompose(it -> register(wanted, settings, it, executor));
                 });
+    }
+
+    /** The bindings that an earlier queue of the name has left can add copies to the new log. */
+    private CompletionStage<Void> createStream(DeclaredQueue.Request wanted) {
+        CompletionStage<Void> created =
+                streams.create(wanted, keeper.policies(wanted.name(), wanted.arguments()));
+        return table.bindingsTo(wanted.name()).isEmpty()
+                ? created.thenCompose(_ -> copyMarks.created(markOfStream(wanted.name())))
+                : created.thenCompose(_ -> copyMarks.admitted(markOfStream(wanted.name())));
+    }
+
+    /** Completes when a stream may receive the messages of other topics. */
+    CompletionStage<Void> admitCopies(DeclaredQueue stream) {
+        return copyMarks.admitted(markOfStream(stream.name()));
+    }
+
+    private CopyMarks.Key markOfStream(String stream) {
+        return new CopyMarks.Key(tenant, Addresses.topicOfStream(stream));
     }
 
     private CompletionStage<Queues.Declared> create(
@@ -535,7 +549,11 @@ public final class VirtualHost {
                     if (source != null) {
                         warnings.bound(source, binding, queue != null && queue.isStream());
                     }
-                    return add(binding, filters.add(binding, queue, executor), executor);
+                    Supplier<CompletionStage<Void>> adding =
+                            () -> add(binding, filters.add(binding, queue, executor), executor);
+                    return queue != null && queue.isStream()
+                            ? admitCopies(queue).thenComposeAsync(_ -> adding.get(), executor)
+                            : adding.get();
                 });
     }
 

@@ -221,6 +221,11 @@ public final class Addresses {
                 && !topic.startsWith(STREAM_PREFIX);
     }
 
+    /** Returns true for the topic of a stream. */
+    public static boolean isTopicOfStream(String topic) {
+        return topic.startsWith(STREAM_PREFIX);
+    }
+
     /** Returns the name of the durable exchange that a topic is named after, or null. */
     public static @Nullable String exchangeOfTopic(String topic) {
         return topic.startsWith(EXCHANGE_PREFIX) ? origin(topic).exchange() : null;

@@ -90,17 +90,35 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
         return Deaths.exchanges(properties.headers());
     }
 
-    /** Returns the queues in which a borrowed message has died, or none if it is no dead letter. */
-    public static List<String> formerQueues(OutboundMapping mapping, StoredMessage stored) {
-        ByteBuf keys = stored.reserved(HeaderNames.AMQP_KEYS.charAt(2));
-        if (keys == null) {
-            return List.of();
+    /** Returns the queues in which the message has died. */
+    public List<String> formerQueues() {
+        return Deaths.queues(properties.headers());
+    }
+
+    /**
+     * Returns the queues and streams to which the message was addressed when it died in another
+     * queue. Only a tap or an operator's move puts a message there.
+     */
+    public List<String> tappedQueues() {
+        return Deaths.otherAddressees(properties.headers(), keys.hidden());
+    }
+
+    /** Returns a borrowed message as a dead letter, or null if it has never died. */
+    public static @Nullable DeadLetter read(OutboundMapping mapping, StoredMessage stored) {
+        ByteBuf own = stored.reserved(HeaderNames.AMQP_KEYS.charAt(2));
+        if (own == null) {
+            return null;
         }
         mapping.load(stored);
-        FieldTable headers = BasicProperties.read(mapping.properties().duplicate()).headers();
-        return RoutingKeys.read(mapping.routingKey(), headers, keys).died()
-                ? Deaths.queues(headers)
-                : List.of();
+        BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
+        RoutingKeys keys = RoutingKeys.read(mapping.routingKey(), properties.headers(), own);
+        return keys.died() ? new DeadLetter(properties, keys) : null;
+    }
+
+    /** Returns the queues in which a borrowed message has died, or none if it is no dead letter. */
+    public static List<String> formerQueues(OutboundMapping mapping, StoredMessage stored) {
+        DeadLetter letter = read(mapping, stored);
+        return letter == null ? List.of() : letter.formerQueues();
     }
 
     private static String text(DeathReason reason) {

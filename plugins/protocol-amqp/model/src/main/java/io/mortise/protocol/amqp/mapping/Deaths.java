@@ -136,6 +136,28 @@ public final class Deaths {
                 .toList();
     }
 
+    /**
+     * Returns the routing keys of the default exchange with which a message has died in a queue
+     * that none of its keys names.
+     *
+     * @param hidden the message's keys that the history omits
+     */
+    static List<String> otherAddressees(FieldTable headers, List<String> hidden) {
+        List<String> addressees = new ArrayList<>();
+        for (FieldTable death : all(headers)) {
+            String queue = text(death, "queue");
+            List<String> keys = RoutingKeys.texts(death, "routing-keys");
+            if ("".equals(text(death, "exchange"))
+                    && queue != null
+                    && !keys.isEmpty()
+                    && !keys.contains(queue)
+                    && !hidden.contains(queue)) {
+                addressees.add(keys.getFirst());
+            }
+        }
+        return addressees;
+    }
+
     /** Returns the names of the queues in which a message has died. */
     public static List<String> queues(FieldTable headers) {
         return all(headers).stream()

@@ -146,6 +146,12 @@ final class ConnectorCommands {
         @Option(names = "--topics", paramLabel = "NAME", split = ",", description = "Its topics.")
         private java.util.List<String> topics = java.util.List.of();
 
+        @Option(
+                names = "--adopt",
+                description =
+                        "Makes you its author, as every update does, even if nothing else changes.")
+        private boolean adopt;
+
         @Override
         void run(ControlClient broker) {
             ObjectNode body = ControlClient.MAPPER.createObjectNode();
@@ -165,9 +171,9 @@ final class ConnectorCommands {
                 var list = body.putArray("topics");
                 topics.forEach(list::add);
             }
-            if (settings.isEmpty() && !body.has("topics")) {
+            if (settings.isEmpty() && !body.has("topics") && !adopt) {
                 throw CommandFailure.misused(
-                        "nothing to change: give --config, --set, --reset or --topics");
+                        "nothing to change: give --config, --set, --reset, --topics or --adopt");
             }
             JsonNode connector = broker.send("PATCH", "/connectors/" + encoded(name), body);
             out().println(

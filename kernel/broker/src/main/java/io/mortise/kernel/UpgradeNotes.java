@@ -172,6 +172,7 @@ final class UpgradeNotes {
             MetadataImage image = StoredImage.read(files);
             new UpgradeNotes(config, image).select(later, lines);
             lines.addAll(RuleFindings.of(image));
+            lines.addAll(ConnectorNotes.of(image));
         } catch (IOException | RuntimeException _) {
             later.stream()
                     .map(it -> PAGES.get(it.version()))

@@ -52,9 +52,12 @@ final class TenantStateTest {
                             "TopicPermissions",
                             "TransactionCoordinators",
                             "TransientTopology"),
-                    "belongs to a topic, exchange, group, session or connector, which is counted",
+                    "belongs to a topic, exchange, group, session, user or connector, which is"
+                            + " counted",
                     Set.of(
+                            "UserSerials",
                             "Catalog",
+                            "ConnectorAuthor",
                             "ConnectorJournal",
                             "ExactlyOnceMarks",
                             "HeldLogLoader",

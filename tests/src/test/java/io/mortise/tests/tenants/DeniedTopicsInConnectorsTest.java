@@ -40,9 +40,10 @@ class DeniedTopicsInConnectorsTest extends DenialFixture {
 
             publish(channel, "amq.topic", "salaries.may", "secret");
             awaitResponse(root, messages, "secret");
-            awaitResponse(ivy, "/connectors/of-ivy", "FAILED");
+            // The reader's guard may stop the task first, until the check of the author follows.
+            awaitResponse(ivy, "/connectors/of-ivy", "user 'ivy', has lost a right");
             assertThat(call(ivy, 200, "GET", "/connectors/of-ivy", ""))
-                    .contains("may now hold copies");
+                    .contains("FAILED", "read the topic 'amq.exchange.orders'");
             assertThat(preview(root, "billing")).contains("secret");
             assertThat(preview(ivy, "billing")).doesNotContain("secret");
             call(ivy, 403, "PATCH", "/connectors/of-ivy", unguard);

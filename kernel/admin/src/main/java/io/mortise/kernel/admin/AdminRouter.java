@@ -3,6 +3,7 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.config.Features;
+import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -298,6 +299,11 @@ public final class AdminRouter implements Administration {
     /** Returns the audit log, for changes that are not made through this router. */
     public Audit audit() {
         return audit.log().forPlugins(scheduler::execute);
+    }
+
+    /** Returns the service that authorizes the callers. */
+    public BrokerSecurity security() {
+        return services.security();
     }
 
     /** Returns the rights of a caller. */

@@ -24,12 +24,12 @@ import java.util.function.Predicate;
  */
 public final class CallerRights {
     /** The name of the CLUSTER resource that stands for the broker as a whole. */
-    static final String BROKER = "broker";
+    public static final String BROKER = "broker";
 
     private final BrokerSecurity security;
     private final Caller caller;
 
-    CallerRights(BrokerSecurity security, Caller caller) {
+    public CallerRights(BrokerSecurity security, Caller caller) {
         this.security = security;
         this.caller = caller;
     }
@@ -251,7 +251,7 @@ public final class CallerRights {
         }
     }
 
-    Caller caller() {
+    public Caller caller() {
         return caller;
     }
 

@@ -385,6 +385,18 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         };
     }
 
+    /**
+     * Returns the present denials of a user who need not be logged in.
+     *
+     * @param formerGroups groups whose denials apply even if the user's membership has expired
+     */
+    public Denials denialsOf(Principal user, String host, List<String> formerGroups) {
+        Grants grants = grants(user);
+        Set<String> groups = new HashSet<>(grants.groups);
+        groups.addAll(formerGroups);
+        return new Denials(grants.rules, user, List.copyOf(groups), host);
+    }
+
     /** Returns what a caller may change in the rights of others, under the present rules. */
     public Authority authority(Principal caller, String host) {
         return new Authority(caller, host, rules, memberships);

@@ -50,6 +50,23 @@ final class CopyRulesTest extends SecurityFixture {
     }
 
     @Test
+    void theDenialsOfAnAbsentUserIncludeItsFormerGroupsAndTheCopies() {
+        rule(Effect.DENY, "Group:temps", PatternType.LITERAL, "payroll/may", Operation.READ);
+
+        Denials denials = security.denialsOf(ANN, "127.0.0.1", List.of("temps"));
+
+        assertThat(List.of("payroll", "amq.default"))
+                .allMatch(it -> denials.reachTopic(Operation.READ, it));
+        assertThat(List.of("", "pay", "amq."))
+                .allMatch(it -> denials.reachTopics(Operation.READ, it));
+        assertThat(denials.reachTopic(Operation.READ, "orders")).isFalse();
+        assertThat(denials.reachTopics(Operation.READ, "orders")).isFalse();
+        assertThat(denials.reachTopics(Operation.WRITE, "")).isFalse();
+        assertThat(security.denialsOf(ANN, "127.0.0.1", List.of()).reachTopics(Operation.READ, ""))
+                .isFalse();
+    }
+
+    @Test
     void aTopicWithoutCopiesIsOpenUntilTheMarksAreCleared() {
         rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
         rule(Effect.DENY, "User:ann", PatternType.LITERAL, "payroll", Operation.READ);

@@ -6,6 +6,7 @@ import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -66,6 +67,8 @@ public final class ConnectorRuntime implements AutoCloseable {
     /** False while the broker starts or stops, when it is normal that plugins are not running. */
     private volatile boolean pluginsExpected;
 
+    private volatile Consumer<ConnectorDefinition> admission = _ -> {};
+
     /**
      * Creates the runtime and subscribes to metadata changes.
      *
@@ -115,7 +118,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     private void changed(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             if (record instanceof ConnectorPut put) {
-                services.scheduler().execute(() -> running.renew(put.name()));
+                renewSoon(put.name());
             } else if (record instanceof ConnectorRemoved removed) {
                 linkControl.forget(removed.name());
                 ConnectorDefinition was = before.connectors().find(removed.name());
@@ -142,6 +145,14 @@ public final class ConnectorRuntime implements AutoCloseable {
                         deleted ->
                                 ConnectorJournal.delete(
                                         services.topics(), definition.tenant(), definition.name()));
+    }
+
+    /**
+     * Sets the check that precedes each start of a connector's tasks. It fails the connector by
+     * throwing a {@link RefusedException}. Called before any plugin is registered.
+     */
+    public void admitBy(Consumer<ConnectorDefinition> check) {
+        admission = check;
     }
 
     /** Returns the catalog of the connector types that the running plugins provide. */
@@ -184,6 +195,7 @@ public final class ConnectorRuntime implements AutoCloseable {
             }
             return null;
         }
+        admission.accept(definition);
         TaskGroup group = group(definition, anew);
         return pool == null ? new LocalTasks(group) : pool.start(group);
     }
@@ -194,7 +206,8 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /** Validates and stores a definition. The connector starts once the definition is committed. */
-    public CompletionStage<ConnectorDefinition> create(ConnectorDefinition definition) {
+    public CompletionStage<ConnectorDefinition> create(
+            ConnectorDefinition definition, ConnectorAuthor author) {
         boolean link = check(definition) instanceof LinkConnector;
         requireNone(metadata.image(), definition.name());
         if (link) {
@@ -210,7 +223,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                                         image -> {
                                             requireNone(image, definition.name());
                                             return new Change<>(
-                                                    List.of(put(definition)), definition);
+                                                    put(definition, author), definition);
                                         }));
     }
 
@@ -246,22 +259,22 @@ public final class ConnectorRuntime implements AutoCloseable {
      * @param settings the settings to change; a null value removes a setting
      * @param judge receives the updated definition, and returns the one to store or throws to
      *     refuse it
+     * @param author replaces the connector's author
      */
     public CompletionStage<ConnectorDefinition> update(
             String name,
             @Nullable List<String> topics,
             Map<String, @Nullable String> settings,
-            UnaryOperator<ConnectorDefinition> judge) {
+            UnaryOperator<ConnectorDefinition> judge,
+            ConnectorAuthor author) {
         ConnectorDefinition old = existing(metadata.image(), name);
         Map<String, String> changed = new HashMap<>(old.settings());
         settings.forEach(
                 (setting, value) -> {
                     if (value == null) {
                         changed.remove(setting);
-                    } else if (!value.equals(ConnectorSettings.HIDDEN)
-                            || !changed.containsKey(setting)) {
-                        // The masked placeholder keeps the stored secret.
-                        changed.put(setting, value);
+                    } else {
+                        changed.merge(setting, value, ConnectorRuntime::keptIfMasked);
                     }
                 });
         ConnectorDefinition requested =
@@ -281,15 +294,30 @@ public final class ConnectorRuntime implements AutoCloseable {
         loops.check(next, all());
         return metadata.change(
                 image -> {
-                    if (!existing(image, name).equals(old)) {
-                        throw new RefusedException(
-                                Reason.BUSY,
-                                "connector "
-                                        + name
-                                        + " was changed concurrently; retry the request");
-                    }
-                    return new Change<>(List.of(put(next)), next);
+                    requireUnchanged(image, old);
+                    return new Change<>(put(next, author), next);
                 });
+    }
+
+    /** Replaces the author of a connector, unless its definition has changed meanwhile. */
+    public CompletionStage<Void> adopt(ConnectorDefinition connector, ConnectorAuthor author) {
+        return metadata.change(
+                image -> {
+                    requireUnchanged(image, connector);
+                    return Change.of(authorRecords(connector, author));
+                });
+    }
+
+    private static void requireUnchanged(MetadataImage image, ConnectorDefinition old) {
+        if (!existing(image, old.name()).equals(old)) {
+            throw new RefusedException(
+                    Reason.BUSY,
+                    "connector " + old.name() + " was changed concurrently; retry the request");
+        }
+    }
+
+    private static String keptIfMasked(String stored, String given) {
+        return ConnectorSettings.standsFor(given, stored) ? stored : given;
     }
 
     /** Replaces masked values with the stored ones, as {@link #update} does. */
@@ -301,7 +329,9 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         Map<String, String> settings = new HashMap<>(given.settings());
         stored.settings()
-                .forEach((key, value) -> settings.replace(key, ConnectorSettings.HIDDEN, value));
+                .forEach(
+                        (key, value) ->
+                                settings.computeIfPresent(key, (_, it) -> keptIfMasked(value, it)));
         return new ConnectorDefinition(
                 given.name(),
                 given.tenant(),
@@ -350,8 +380,14 @@ public final class ConnectorRuntime implements AutoCloseable {
                     List<MetadataRecord> records =
                             new ArrayList<>(LinkRules.release(image, name, _ -> 0L));
                     records.add(new ConnectorRemoved(name));
+                    records.addAll(ConnectorAuthor.removal(image, name));
                     return new Change<>(records, old);
                 });
+    }
+
+    /** Stops a connector's tasks in the background, and starts new ones if it may run. */
+    public void renewSoon(String name) {
+        services.scheduler().execute(() -> running.renew(name));
     }
 
     /** Restarts all tasks of a connector, including failed ones. Blocks until the old ones stop. */
@@ -551,6 +587,19 @@ public final class ConnectorRuntime implements AutoCloseable {
     public void replay(String name) {
         existing(metadata.image(), name);
         running.replay(name);
+    }
+
+    private List<MetadataRecord> put(ConnectorDefinition definition, ConnectorAuthor author) {
+        List<MetadataRecord> records = new ArrayList<>(authorRecords(definition, author));
+        records.add(put(definition));
+        return records;
+    }
+
+    private List<MetadataRecord> authorRecords(
+            ConnectorDefinition connector, ConnectorAuthor author) {
+        return metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)
+                ? List.of(author.put(connector.name()))
+                : List.of();
     }
 
     private static ConnectorPut put(ConnectorDefinition definition) {

@@ -21,9 +21,9 @@ import java.util.function.BiPredicate;
 /**
  * Stops a connector before it reads a copy that its author must not read (ADR 109). Thread-safe.
  *
- * <p>A connector is authorized only when it is defined. An author who is denied some topic may read
- * the topic of an exchange only while that has no copies, so the definition lists such topics in
- * the setting {@code topics.without.copies}.
+ * <p>A change of rights stops a connector only after a moment. An author who is denied some topic
+ * may read the topic of an exchange only while that has no copies, so the definition lists such
+ * topics in the setting {@code topics.without.copies}.
  */
 public final class CopyGuard {
     /** The guard of a reader that may read copies. */

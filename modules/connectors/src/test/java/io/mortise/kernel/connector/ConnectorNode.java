@@ -84,6 +84,8 @@ import java.util.random.RandomGenerator;
  * in memory that survive its death.
  */
 final class ConnectorNode implements AutoCloseable {
+    static final ConnectorAuthor OWNER =
+            new ConnectorAuthor("default", "BROKER", true, "", -1, List.of(), List.of());
     static final String PLUGIN = "test";
 
     /** The share of a heap of 1 GB that processors may use. */
@@ -445,7 +447,7 @@ final class ConnectorNode implements AutoCloseable {
 
     /** Creates a connector of the first type. */
     void connector(String name, List<String> topics, Map<String, String> settings) {
-        done(runtime.create(definition(name, topics, settings)));
+        done(runtime.create(definition(name, topics, settings), OWNER));
     }
 
     /** Returns the definition of a connector of the first type. */

@@ -178,7 +178,7 @@ class LinkCrashTest {
 
     private Registration start(ConnectorNode node) {
         Registration plugin = node.install(() -> List.of(source));
-        ConnectorNode.done(node.runtime.create(link));
+        ConnectorNode.done(node.runtime.create(link, ConnectorNode.OWNER));
         node.await("l", ConnectorStatus.State.RUNNING);
         return plugin;
     }

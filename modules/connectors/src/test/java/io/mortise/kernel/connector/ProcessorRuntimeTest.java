@@ -67,7 +67,7 @@ class ProcessorRuntimeTest {
     }
 
     private void update(String setting, String value) {
-        done(node.runtime.update("p", null, Map.of(setting, value), it -> it));
+        done(node.runtime.update("p", null, Map.of(setting, value), it -> it, ConnectorNode.OWNER));
     }
 
     private void awaitPosition(String partition, int next) {
@@ -432,7 +432,10 @@ class ProcessorRuntimeTest {
 
         node.connector("r", List.of("far"), Map.of("to", "in", "topics.filter", "far/again"));
         Map<String, @Nullable String> unfiltered = Collections.singletonMap("topics.filter", null);
-        assertThatThrownBy(() -> node.runtime.update("r", null, unfiltered, it -> it))
+        assertThatThrownBy(
+                        () ->
+                                node.runtime.update(
+                                        "r", null, unfiltered, it -> it, ConnectorNode.OWNER))
                 .hasMessageContaining("through p, q");
     }
 

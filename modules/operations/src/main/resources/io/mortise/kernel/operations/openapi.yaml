@@ -530,7 +530,7 @@ paths:
                       type: object
                       required: [kind, name, cause, ageSeconds, remedy, link]
                       properties:
-                        kind: {type: string, x-extensible-enum: [alarm, connector-failed, connector-retrying, backlog-dropped, backlog-near-limit, publisher-refused, group-stuck, queue-stuck, messages-returning, queue-growing]}
+                        kind: {type: string, x-extensible-enum: [alarm, connector-failed, connector-retrying, backlog-dropped, backlog-near-limit, publisher-refused, group-stuck, queue-stuck, messages-returning, queue-growing, connector-without-author]}
                         name: {type: string, description: The affected resource}
                         cause: {type: string}
                         ageSeconds: {type: integer, format: int64}

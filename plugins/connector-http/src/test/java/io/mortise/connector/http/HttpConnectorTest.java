@@ -33,6 +33,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -122,6 +123,58 @@ class HttpConnectorTest {
         assertThat(broker.status("loud").toString())
                 .contains("422: asked with ***")
                 .doesNotContain("t0ken4711");
+    }
+
+    @Test
+    void usesALoginInTheUrlAndShowsNoSecretOfIt() throws Exception {
+        String url = receiver.url().replace("://", "://me:p%40ss4711@") + "?token=t0ken4711";
+        String masked = url.replace("p%40ss4711", "***").replace("t0ken4711", "***");
+        String change = "{\"settings\": {\"url\": \"%s\"}}";
+        broker.connector(
+                "inline",
+                PLUGIN,
+                "inline",
+                "{\"url\": \"%s\", \"errors.tolerance\": \"all\"}".formatted(url));
+        broker.publish("inline", "{");
+        ConnectorBroker.await(
+                () -> broker.status("inline").path("rejected").asInt() == 1,
+                () -> "one is rejected");
+        assertThat(broker.request("GET", "/connectors/inline", null).toString())
+                .contains(masked, "422: asked with ***")
+                .doesNotContain("ss4711", "t0ken4711");
+
+        broker.request("PATCH", "/connectors/inline", change.formatted(masked));
+        broker.publish("inline", "1");
+        awaitTaken(1);
+        assertThat(receiver.taken.getFirst().headers().getFirst("Authorization"))
+                .isEqualTo(
+                        "Basic "
+                                + Base64.getEncoder()
+                                        .encodeToString("me:p@ss4711".getBytes(UTF_8)));
+
+        assertThatThrownBy(
+                        () ->
+                                broker.request(
+                                        "PATCH",
+                                        "/connectors/inline",
+                                        change.formatted(masked + "&a=b")))
+                .hasMessageContaining("masked secret");
+        assertThatThrownBy(
+                        () ->
+                                broker.request(
+                                        "PATCH",
+                                        "/connectors/inline",
+                                        "{\"settings\": {\"authorization\": \"x\"}}"))
+                .hasMessageContaining("has a login");
+    }
+
+    @Test
+    void refusesAPlaceholderAsASecret() {
+        String settings =
+                "{\"url\": \"%s\", \"authorization\": \"$TOKEN\"}".formatted(receiver.url());
+
+        assertThatThrownBy(() -> broker.connector("unset", PLUGIN, "unset", settings))
+                .hasMessageContaining("authorization: looks like a placeholder");
     }
 
     @Test

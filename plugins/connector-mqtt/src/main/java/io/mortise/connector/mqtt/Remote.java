@@ -69,6 +69,11 @@ final class Remote {
     }
 
     static List<SettingFault> faults(Settings settings) {
+        // Paho uses such a login only for the handshake of a WebSocket.
+        if (settings.text("url").matches("(?is)(tcp|ssl)://[^/]*@.*")) {
+            return List.of(
+                    new SettingFault("url", "must not contain a login: set username and password"));
+        }
         return TrustedCertificates.faults(settings, settings.text("url").matches("(ssl|wss):.*"));
     }
 

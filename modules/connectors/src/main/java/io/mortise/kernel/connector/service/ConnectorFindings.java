@@ -9,10 +9,11 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.node.Finding;
 import io.mortise.spi.RefusedException;
 
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists the connectors that have failed, or cannot work for a lasting reason. */
-record ConnectorFindings(ConnectorRuntime connectors) {
+/** Lists the connectors that have failed, cannot work for a lasting reason, or have no author. */
+record ConnectorFindings(ConnectorRuntime connectors, AuthorWatch authors) {
     private static final Finding.Kind FAILED =
             new Finding.Kind(
                     10,
@@ -26,8 +27,26 @@ record ConnectorFindings(ConnectorRuntime connectors) {
                     20,
                     "Correct the cause; the connector then continues by itself");
 
+    private static final Finding.Kind WITHOUT_AUTHOR =
+            new Finding.Kind(
+                    95,
+                    "connector-without-author",
+                    0,
+                    "As the user who answers for it, use 'mortise connector update NAME --adopt'");
+
     Stream<Finding> all() {
-        return connectors.all().stream().flatMap(this::of);
+        List<ConnectorDefinition> all = connectors.all();
+        return Stream.concat(
+                all.stream().flatMap(this::of),
+                all.stream()
+                        .filter(it -> authors.needsAuthor(it.name()))
+                        .map(
+                                it ->
+                                        finding(
+                                                WITHOUT_AUTHOR,
+                                                it,
+                                                "it has no author, so no access rule can stop"
+                                                        + " it")));
     }
 
     private Stream<Finding> of(ConnectorDefinition connector) {
@@ -46,14 +65,18 @@ record ConnectorFindings(ConnectorRuntime connectors) {
                 };
         return kind == null
                 ? Stream.empty()
-                : Stream.of(
-                        new Finding(
-                                kind,
-                                connector.tenant(),
-                                name,
-                                status.lastError(),
-                                Finding.link("connectors", name),
-                                0,
-                                call -> call.seesConnector(name)));
+                : Stream.of(finding(kind, connector, status.lastError()));
+    }
+
+    private static Finding finding(Finding.Kind kind, ConnectorDefinition connector, String cause) {
+        String name = connector.name();
+        return new Finding(
+                kind,
+                connector.tenant(),
+                name,
+                cause,
+                Finding.link("connectors", name),
+                0,
+                call -> call.seesConnector(name));
     }
 }

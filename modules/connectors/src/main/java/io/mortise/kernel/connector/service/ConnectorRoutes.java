@@ -7,10 +7,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.audit.AuditLog;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.Features;
+import io.mortise.kernel.connector.ConnectorAuthor;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.CopyGuard;
@@ -41,24 +42,18 @@ import java.util.stream.Stream;
 
 /** The {@code /connectors} routes. Secrets are accepted in requests but never returned. */
 final class ConnectorRoutes {
-    /** Stands for all topics, which a connector without a topic list may access. */
-    private static final String ALL_TOPICS = "*";
-
-    /**
-     * The rights that a link needs on its topics besides {@code write}: it creates and alters them.
-     */
-    private static final List<Operation> LINK_OPERATIONS =
-            List.of(Operation.CREATE, Operation.ALTER, Operation.ALTER_CONFIGS);
-
     private static final int DEFAULT_TRIAL_RECORDS = 5;
 
     private final ConnectorRuntime connectors;
+    private final AuthorWatch authors;
     private final @Nullable ClusterNode cluster;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
-    private ConnectorRoutes(ConnectorRuntime connectors, @Nullable ClusterNode cluster) {
+    private ConnectorRoutes(
+            ConnectorRuntime connectors, AuthorWatch authors, @Nullable ClusterNode cluster) {
         this.cluster = cluster;
         this.connectors = connectors;
+        this.authors = authors;
     }
 
     /**
@@ -67,11 +62,17 @@ final class ConnectorRoutes {
      * @param cluster null on a single node
      */
     static void add(
-            AdminRouter router, ConnectorRuntime connectors, @Nullable ClusterNode cluster) {
-        ConnectorRoutes routes = new ConnectorRoutes(connectors, cluster);
+            AdminRouter router,
+            ConnectorRuntime connectors,
+            AuthorWatch authors,
+            @Nullable ClusterNode cluster) {
+        ConnectorRoutes routes = new ConnectorRoutes(connectors, authors, cluster);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
-                "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
+                "POST",
+                "/connectors",
+                Right.CHECKED_BY_HANDLER,
+                call -> routes.defining(it -> routes.create(call, it)).handle(call));
         router.route(
                 "POST",
                 "/connectors/validate",
@@ -179,65 +180,9 @@ final class ConnectorRoutes {
                         .toList());
     }
 
-    /**
-     * Checks that the caller is authorized for every topic that the connector reads or writes,
-     * because the connector acts on the caller's behalf. A record's key is part of its address and
-     * can have any value, so no part of these topics may be denied.
-     */
+    /** Checks that the caller has the rights that the connector uses on its behalf. */
     private void judgeTopics(AdminCall call, ConnectorDefinition connector) {
-        CallerRights rights = call.rights();
-        boolean source = connectors.catalog().isSource(connector);
-        requireOnTopics(rights, connector, source ? Operation.WRITE : Operation.READ);
-        if (connectors.catalog().isLink(connector)) {
-            LINK_OPERATIONS.forEach(operation -> requireOnTopics(rights, connector, operation));
-            judgeGroups(rights, connector);
-            if (connectors.catalog().trustsSource(connector)
-                    && rights.onBroker(Operation.ALTER) != null) {
-                throw new RefusedException(
-                        Reason.NOT_AUTHORIZED,
-                        "a trusted source can name any publisher, so it needs 'alter' on the"
-                                + " cluster");
-            }
-        }
-        for (String table : connectors.catalog().tables(connector)) {
-            rights.requireWholeTopic(connector.tenant(), Operation.READ, table);
-        }
-        for (String output : connectors.catalog().outputs(connector)) {
-            rights.requireWholeTopic(connector.tenant(), Operation.WRITE, output);
-        }
-        String letters = ConnectorRuntime.deadLetterTopic(connector);
-        if (letters != null) {
-            rights.requireWholeTopic(connector.tenant(), Operation.WRITE, letters);
-        }
-    }
-
-    /**
-     * Requires the right to commit for each group of a link. A prefix may include groups that are
-     * denied, so it needs the right to change the rules.
-     */
-    private void judgeGroups(CallerRights rights, ConnectorDefinition link) {
-        for (String group : connectors.catalog().linkedGroups(link)) {
-            rights.require(link.tenant(), Operation.READ, ResourceType.GROUP, group);
-            if (group.endsWith("*") && rights.onBroker(Operation.ALTER) != null) {
-                throw new RefusedException(
-                        Reason.NOT_AUTHORIZED,
-                        "the groups '%s' need 'alter' on the cluster: name them one by one"
-                                .formatted(group));
-            }
-        }
-    }
-
-    private static void requireOnTopics(
-            CallerRights rights, ConnectorDefinition connector, Operation operation) {
-        List<String> topics = connector.topics();
-        for (String topic : topics.isEmpty() ? List.of(ALL_TOPICS) : topics) {
-            if (topic.endsWith(ALL_TOPICS)) {
-                rights.requireOnTopics(
-                        connector.tenant(), operation, topic.substring(0, topic.length() - 1));
-            } else {
-                rights.requireWholeTopic(connector.tenant(), operation, topic);
-            }
-        }
+        RequiredRights.of(connectors.catalog(), connector).requireOf(call.rights());
     }
 
     /**
@@ -253,11 +198,14 @@ final class ConnectorRoutes {
         return CopyGuard.addTo(connector, topics);
     }
 
-    private Object create(ConnectorDefinition definition) {
+    private Object create(AdminCall call, ConnectorDefinition definition) {
         if (cluster != null) {
             cluster.requireFeature(Features.CONNECTORS, "a connector cannot be created");
         }
-        connectors.create(definition).toCompletableFuture().join();
+        connectors
+                .create(definition, authors.authorFor(call.rights(), List.of()))
+                .toCompletableFuture()
+                .join();
         return row(definition);
     }
 
@@ -373,6 +321,7 @@ final class ConnectorRoutes {
 
     private Object update(AdminCall call) {
         AdminCall.Body body = call.body("topics", "settings");
+        List<String> copiedBack = copiedBack(existing(call.variable("name")));
         ConnectorDefinition changed =
                 connectors
                         .update(
@@ -380,10 +329,14 @@ final class ConnectorRoutes {
                                 body.has("topics") ? body.texts("topics") : null,
                                 body.map("settings"),
                                 next -> {
-                                    judgeTopics(call, next);
-                                    judgeCopiesBack(call, next);
+                                    // A change of a link can redirect the copy of its reversed
+                                    // topics.
+                                    RequiredRights.of(connectors.catalog(), next)
+                                            .reading(copiedBack)
+                                            .requireOf(call.rights());
                                     return guarded(call, next);
-                                })
+                                },
+                                authors.authorFor(call.rights(), copiedBack))
                         .toCompletableFuture()
                         .join();
         return row(changed);
@@ -452,20 +405,18 @@ final class ConnectorRoutes {
         return link;
     }
 
-    /**
-     * Requires read access to reversed topics, because a change of the link can redirect their
-     * copy.
-     */
-    private void judgeCopiesBack(AdminCall call, ConnectorDefinition connector) {
-        if (connectors.catalog().isLink(connector)) {
-            for (PromotedTopic topic : connectors.linkControl().promoted(connector)) {
-                if (topic.state() == PromotionState.REVERSED
-                        || topic.state() == PromotionState.REVERTING) {
-                    call.rights()
-                            .requireWholeTopic(connector.tenant(), Operation.READ, topic.topic());
-                }
-            }
+    /** Returns the topics that a link copies back to its source. */
+    private List<String> copiedBack(ConnectorDefinition connector) {
+        if (!connectors.catalog().isLink(connector)) {
+            return List.of();
         }
+        return connectors.linkControl().promoted(connector).stream()
+                .filter(
+                        it ->
+                                it.state() == PromotionState.REVERSED
+                                        || it.state() == PromotionState.REVERTING)
+                .map(PromotedTopic::topic)
+                .toList();
     }
 
     private Object verify(AdminCall call) {
@@ -483,7 +434,7 @@ final class ConnectorRoutes {
         ConnectorDefinition link = judgedLink(call);
         AdminCall.Body body = call.optionalBody("topics", "force", "reverse");
         if (body.flag("reverse")) {
-            requireReadable(call, link);
+            adoptCopyBack(call, link);
         }
         return connectors
                 .linkControl()
@@ -494,18 +445,21 @@ final class ConnectorRoutes {
         call.query();
         ConnectorDefinition link = judgedLink(call);
         AdminCall.Body body = call.optionalBody("topics", "force");
-        requireReadable(call, link);
+        adoptCopyBack(call, link);
         return connectors.linkControl().revert(link, body.texts("topics"), body.flag("force"));
     }
 
     /**
      * Requires the right to read all that a link could copy back, even if its topics have changed.
+     * That copy uses the caller's rights, so the caller becomes the link's author.
      */
-    private void requireReadable(AdminCall call, ConnectorDefinition link) {
-        requireOnTopics(call.rights(), link, Operation.READ);
-        for (String topic : connectors.linkControl().topicNames(link)) {
-            call.rights().requireWholeTopic(link.tenant(), Operation.READ, topic);
-        }
+    private void adoptCopyBack(AdminCall call, ConnectorDefinition link) {
+        List<String> topics = List.copyOf(connectors.linkControl().topicNames(link));
+        RequiredRights.toReadTopicsOf(link).reading(topics).requireOf(call.rights());
+        connectors
+                .adopt(link, authors.authorFor(call.rights(), topics))
+                .toCompletableFuture()
+                .join();
     }
 
     private Object replay(AdminCall call) {
@@ -535,6 +489,10 @@ final class ConnectorRoutes {
         row.put("topics", definition.topics());
         row.put("settings", connectors.shownSettings(definition));
         row.put("paused", definition.paused());
+        ConnectorAuthor author = authors.authorOf(definition.name());
+        if (author != null) {
+            row.put("author", AuditLog.name(author.principal()));
+        }
         ConnectorStatus status = connectors.status(definition.name());
         row.put("status", status);
         List<Links.GroupStatus> groups = connectors.links().groups(definition.name());

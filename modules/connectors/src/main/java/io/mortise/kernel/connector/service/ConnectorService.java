@@ -122,7 +122,17 @@ public final class ConnectorService implements NodeService {
                                         core.plugins()::absence),
                                 ConnectorRuntime::close);
         runtime = connectors;
-        ConnectorRoutes.add(node.admin(), connectors, node.cluster());
+        AuthorWatch authors =
+                core.closings()
+                        .add(
+                                new AuthorWatch(
+                                        connectors,
+                                        metadata,
+                                        node.admin().security(),
+                                        environment.scheduler()),
+                                AuthorWatch::close);
+        connectors.admitBy(authors::admit);
+        ConnectorRoutes.add(node.admin(), connectors, authors, node.cluster());
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
         PoolRoutes.add(node.admin(), pool);
         FormatRoutes.add(node.admin(), services.formats(), environment.random());
@@ -140,7 +150,7 @@ public final class ConnectorService implements NodeService {
                         () -> connectors.unassigned().stream().map(ConnectorService::unassigned));
         core.alarms().add(CONNECTOR_WAITING, () -> connectors.waiting().stream());
         if (load != null) {
-            load.watch(new ConnectorFindings(connectors)::all);
+            load.watch(new ConnectorFindings(connectors, authors)::all);
         }
         registerActivators(core, connectors.host());
     }

@@ -3,9 +3,9 @@
 /**
  * Adds the connector runtime, its routes and its plugins to a node.
  *
- * <p>Imports {@code admin}, {@code cluster}, {@code config}, {@code connector}, {@code
- * connector.convert}, {@code connector.settings}, {@code delivery}, {@code held}, {@code link},
- * {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code
+ * <p>Imports {@code admin}, {@code audit}, {@code cluster}, {@code config}, {@code connector},
+ * {@code connector.convert}, {@code connector.settings}, {@code delivery}, {@code held}, {@code
+ * link}, {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code
  * security}, {@code topic}.
  */
 @NullMarked

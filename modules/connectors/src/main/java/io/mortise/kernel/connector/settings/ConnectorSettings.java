@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
+import static io.mortise.secrets.SecretMask.HIDDEN;
+
+import io.mortise.secrets.SecretMask;
+import io.mortise.secrets.SecretSyntax;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -10,6 +14,8 @@ import io.mortise.spi.connector.SinkConnector;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,8 +110,15 @@ public final class ConnectorSettings {
     /** A wildcard that accepts any setting unchanged. */
     private static final Setting ANYTHING = Setting.text("*", "");
 
-    /** The placeholder that is shown instead of a secret. */
-    public static final String HIDDEN = "***";
+    private static final String PLACEHOLDER =
+            "looks like a placeholder, and would become the secret itself. Write a reference such"
+                    + " as ${env:NAME} or ${file:NAME}";
+
+    /**
+     * Matches the value of an Authorization header, of which a server may repeat only the token.
+     */
+    private static final Pattern AUTHORIZATION =
+            Pattern.compile("(?i)(?:Bearer|Basic|Token|ApiKey) +(\\S+)");
 
     private static final String STARS =
             "contains the placeholder of a masked secret: write the secret itself, or a reference"
@@ -205,8 +220,16 @@ public final class ConnectorSettings {
                 .filter(fault -> !isNamed(resolved.faults(), fault.setting()))
                 .forEach(faults::add);
         for (String name : new TreeSet<>(given.keySet())) {
-            if (names.isSecret(name) && HIDDEN.equals(given.get(name))) {
+            String value = given.getOrDefault(name, "");
+            Setting declared = names.exact(name);
+            if ((names.isSecret(name) && HIDDEN.equals(value))
+                    || SecretMask.secretsIn(value).contains(HIDDEN)) {
                 faults.add(new SettingFault(name, STARS));
+            } else if (declared != null
+                    && declared.secret()
+                    && !resolved.concealed().contains(name)
+                    && SecretSyntax.isPlaceholder(value)) {
+                faults.add(new SettingFault(name, PLACEHOLDER));
             }
         }
         if (faults.isEmpty()) {
@@ -234,14 +257,36 @@ public final class ConnectorSettings {
         for (Map.Entry<String, String> setting : resolved.values().entrySet()) {
             if (names.isSecret(setting.getKey())) {
                 shown.put(setting.getValue(), HIDDEN);
+                Matcher authorization = AUTHORIZATION.matcher(setting.getValue());
+                if (authorization.matches()) {
+                    shown.put(authorization.group(1), HIDDEN);
+                }
+            }
+            for (String secret : SecretMask.secretsIn(setting.getValue())) {
+                shown.put(secret, HIDDEN);
+                shown.put(percentDecoded(secret), HIDDEN);
             }
         }
         shown.putAll(resolved.references());
         return new Redaction(shown);
     }
 
+    private static String percentDecoded(String text) {
+        try {
+            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notEncoded) {
+            return text;
+        }
+    }
+
+    /** Returns true if a given value is the masked form of a stored one, which then stays. */
+    public static boolean standsFor(String given, String stored) {
+        return given.equals(HIDDEN) || given.equals(SecretMask.mask(stored));
+    }
+
     /**
-     * Returns the settings with secrets masked, except for values that are only a reference.
+     * Returns the settings with secrets masked, also inside URLs, except for values that are only a
+     * reference.
      *
      * @param connector the connector type, or null if it is unknown, in which case all settings are
      *     treated as secrets
@@ -254,8 +299,8 @@ public final class ConnectorSettings {
         given.forEach(
                 (name, value) -> {
                     boolean secret = connector == null || names.isSecret(name);
-                    boolean hidden = secret && !SecretReferences.isReference(value);
-                    shown.put(name, hidden ? HIDDEN : value);
+                    boolean hidden = secret && !SecretSyntax.isReference(value);
+                    shown.put(name, hidden ? HIDDEN : SecretMask.mask(value));
                 });
         return shown;
     }

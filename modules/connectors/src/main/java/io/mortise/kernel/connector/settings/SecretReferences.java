@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
+import io.mortise.secrets.SecretSyntax;
 import io.mortise.spi.connector.SettingFault;
 
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Resolves the secret references {@code ${file:NAME:KEY}}, {@code ${file:NAME}} and {@code
@@ -26,12 +25,6 @@ import java.util.regex.Pattern;
  * Thread-safe; methods block.
  */
 public final class SecretReferences {
-    /**
-     * Matches a secret reference. Other placeholders, such as {@code ${topic}}, are left to the
-     * connector.
-     */
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(file|env):([^{}]*)}");
-
     private final ConfinedFiles files;
     private final List<String> variables;
     private final UnaryOperator<@Nullable String> environment;
@@ -71,20 +64,6 @@ public final class SecretReferences {
         }
     }
 
-    /** Thrown if a reference cannot be resolved. */
-    private static final class UnresolvedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        UnresolvedException(String message) {
-            super(message, null, false, false);
-        }
-    }
-
-    /** Returns true if a value consists only of a reference, and so is not itself a secret. */
-    static boolean isReference(String value) {
-        return REFERENCE.matcher(value).matches();
-    }
-
     /** Resolves all references, without caching. */
     public Resolved resolve(Map<String, String> given) {
         Map<String, String> values = new HashMap<>(given);
@@ -93,40 +72,37 @@ public final class SecretReferences {
         List<SettingFault> faults = new ArrayList<>();
         for (Map.Entry<String, String> setting : new TreeMap<>(given).entrySet()) {
             String name = setting.getKey();
-            Matcher reference = REFERENCE.matcher(setting.getValue());
-            if (!reference.find()) {
-                continue;
-            }
-            concealed.add(name);
             try {
-                values.put(name, resolve(setting.getValue(), reference, references));
-            } catch (UnresolvedException wrong) {
+                values.put(
+                        name,
+                        SecretSyntax.resolveInside(
+                                setting.getValue(),
+                                this::lookUp,
+                                (secret, reference) -> {
+                                    concealed.add(name);
+                                    references.put(secret, reference);
+                                }));
+            } catch (IOException unavailable) {
+                concealed.add(name);
                 values.remove(name);
-                faults.add(new SettingFault(name, String.valueOf(wrong.getMessage())));
+                faults.add(new SettingFault(name, String.valueOf(unavailable.getMessage())));
             }
         }
         return new Resolved(values, concealed, references, faults);
     }
 
-    private String resolve(String text, Matcher reference, Map<String, String> references)
-            throws UnresolvedException {
-        StringBuilder resolved = new StringBuilder();
-        int from = 0;
-        do {
-            String secret =
-                    reference.group(1).equals("env")
-                            ? variable(reference.group(2))
-                            : inFile(reference.group(2));
-            references.put(secret, reference.group());
-            resolved.append(text, from, reference.start()).append(secret);
-            from = reference.end();
-        } while (reference.find());
-        return resolved.append(text, from, text.length()).toString();
+    /** Other placeholders, such as {@code ${date:yyyy}}, are left to the connector. */
+    private @Nullable String lookUp(String scheme, String name) throws IOException {
+        return switch (scheme) {
+            case "env" -> variable(name);
+            case "file" -> inFile(name);
+            default -> null;
+        };
     }
 
-    private String variable(String name) throws UnresolvedException {
+    private String variable(String name) throws IOException {
         if (variables.stream().noneMatch(name::startsWith)) {
-            throw new UnresolvedException(
+            throw new IOException(
                     "refers to the environment variable '"
                             + name
                             + "', but only those that begin with "
@@ -135,7 +111,7 @@ public final class SecretReferences {
         }
         String value = environment.apply(name);
         if (value == null) {
-            throw new UnresolvedException(
+            throw new IOException(
                     "refers to the environment variable '"
                             + name
                             + "', which is not set for the broker");
@@ -148,7 +124,7 @@ public final class SecretReferences {
      *
      * @param place {@code NAME} or {@code NAME:KEY}
      */
-    private String inFile(String place) throws UnresolvedException {
+    private String inFile(String place) throws IOException {
         int colon = place.indexOf(':');
         String name = colon < 0 ? place : place.substring(0, colon);
         try {
@@ -157,7 +133,7 @@ public final class SecretReferences {
                     ? FileText.withoutLastLineEnd(text)
                     : FileText.value(text, place.substring(colon + 1));
         } catch (IOException failed) {
-            throw new UnresolvedException(
+            throw new IOException(
                     "refers to the file '"
                             + name
                             + "': "

@@ -568,6 +568,7 @@ components:
         topics: {type: array, items: {type: string}}
         settings: {$ref: '#/components/schemas/Texts', description: Secrets are shown as ***}
         paused: {type: boolean}
+        author: {type: string, description: 'The user who last defined it, and whose rights it uses. Absent if it was last changed before 0.10.0'}
         promoted:
           type: array
           description: The topics that a link no longer copies from its source

@@ -17,8 +17,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -77,11 +79,26 @@ public final class Webhook implements AutoCloseable {
     public static HttpRequest.Builder request(Settings settings) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(settings.text("url")));
         request.header("content-type", settings.text("content.type"));
-        if (settings.has("authorization")) {
-            request.header("authorization", settings.text("authorization"));
+        String authorization = authorization(settings);
+        if (!authorization.isEmpty()) {
+            request.header("authorization", authorization);
         }
         settings.below("header.").forEach(request::header);
         return request;
+    }
+
+    /**
+     * Returns the Authorization header, or an empty text. The JDK's client ignores a login in the
+     * URL.
+     */
+    private static String authorization(Settings settings) {
+        String login = URI.create(settings.text("url")).getUserInfo();
+        if (login == null) {
+            return settings.text("authorization");
+        }
+        String basic = login.contains(":") ? login : login + ":";
+        return "Basic "
+                + Base64.getEncoder().encodeToString(basic.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -196,7 +213,7 @@ public final class Webhook implements AutoCloseable {
     public WebhookResponse classify(HttpResponse<byte[]> response) {
         WebhookResponse answer =
                 WebhookResponse.of(response, Instant.ofEpochMilli(clock.wallMillis()));
-        String credentials = settings.text("authorization");
+        String credentials = authorization(settings);
         String token = credentials.substring(credentials.lastIndexOf(' ') + 1);
         return token.isEmpty()
                 ? answer

@@ -77,6 +77,15 @@ public final class HttpSink implements SinkConnector {
                 faults.add(
                         new SettingFault(
                                 "url", "must have the form http://HOST/PATH or https://..."));
+            } else if (url.getUserInfo() != null
+                    && (settings.has("authorization")
+                            || settings.below("header.").keySet().stream()
+                                    .anyMatch("authorization"::equalsIgnoreCase))) {
+                faults.add(
+                        new SettingFault(
+                                "url",
+                                "has a login, and an Authorization header is set too: keep one of"
+                                        + " them"));
             }
         } catch (IllegalArgumentException wrong) {
             faults.add(

@@ -1,0 +1,81 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel;
+
+import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.secrets.SecretMask;
+import io.mortise.secrets.SecretSyntax;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Names the stored connectors that an operator should review before data of 0.9.0 is upgraded. No
+ * plugin runs at that time, so a secret setting is recognized by its name.
+ */
+final class ConnectorNotes {
+    private static final int MAX_NOTES = 1_000;
+    private static final Pattern SECRET_NAME =
+            Pattern.compile(
+                    "(?i)pass|secret|token|credential|authorization|jaas|(access|api|private|account|ssl)[-_.]?key");
+    private static final Pattern RESOLVED = Pattern.compile("\\$\\{(env|file):");
+
+    private ConnectorNotes() {}
+
+    /** Returns one sentence for each finding, sorted by connector. None contains a secret. */
+    static List<String> of(MetadataImage image) {
+        boolean hasAccessControl = !image.users().isEmpty() || !image.rules().isEmpty();
+        return image.connectors().values().stream()
+                .sorted(Comparator.comparing(ConnectorDefinition::name))
+                .flatMap(
+                        it ->
+                                of(it, hasAccessControl).stream()
+                                        .map(note -> "connector '" + it.name() + "' " + note))
+                .limit(MAX_NOTES)
+                .toList();
+    }
+
+    private static List<String> of(ConnectorDefinition connector, boolean hasAccessControl) {
+        List<String> notes = new ArrayList<>();
+        new TreeMap<>(connector.settings())
+                .forEach(
+                        (name, value) -> {
+                            if (SECRET_NAME.matcher(name).find()
+                                    && SecretSyntax.isPlaceholder(value)
+                                    && !RESOLVED.matcher(value).find()) {
+                                notes.add(
+                                        "will be refused if %s is a secret, because its value is a placeholder"
+                                                .formatted(name));
+                            } else if (SecretMask.secretsIn(value).contains(SecretMask.HIDDEN)) {
+                                notes.add(
+                                        "will be refused, because %s contains a masked secret"
+                                                .formatted(name));
+                            }
+                        });
+        if (hasUnusedLogin(connector)) {
+            notes.add("will be refused, because the login in its url is not used");
+        }
+        if (hasAccessControl) {
+            notes.add("has no author, so no access rule can stop it until an update adopts it");
+        }
+        return notes;
+    }
+
+    private static boolean hasUnusedLogin(ConnectorDefinition connector) {
+        Map<String, String> settings = connector.settings();
+        String url = settings.getOrDefault("url", "");
+        return switch (connector.plugin()) {
+            case "connector-mqtt" -> url.matches("(?is)(tcp|ssl)://[^/]*@.*");
+            case "connector-http" ->
+                    url.matches("(?is)https?://[^/?#]*@.*")
+                            && settings.keySet().stream()
+                                    .anyMatch(it -> it.matches("(?i)(header\\.)?authorization"));
+            default -> false;
+        };
+    }
+}

@@ -19,8 +19,7 @@
 
     <properties>
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
-        <spi.baseline>0.9.0</spi.baseline>
-        <spi.baseline.stable>0.9.0</spi.baseline.stable>
+        <spi.baseline>0.10.0-a</spi.baseline>
         <spi.unstable>io.mortise.spi.(admin|tiered|trace)</spi.unstable>
     </properties>
 
@@ -113,7 +112,7 @@ Bundle-SymbolicName: io.mortise.spi
                                 </goals>
                                 <configuration>
                                     <base>
-                                        <version>${spi.baseline.stable}</version>
+                                        <version>${spi.baseline}</version>
                                     </base>
                                     <diffpackages>!${spi.unstable},*</diffpackages>
                                     <reportFile>${project.build.directory}/baseline/stable.txt</reportFile>

@@ -20,8 +20,8 @@ const connectors = ({ tasks }: PoolNode) =>
 /** The nodes with the role `connectors`, and the connectors that wait for one. Shows nothing if there is no pool. */
 export function ConnectorPool() {
   const { data: pool, error } = useResource<Pool>("/connector-pool");
-  // A broker without the feature "connectors" refuses the route. Releases up to 0.8.0 answer 404.
-  if (error?.reason === "UNSUPPORTED" || error?.status === 404 || !(error || pool?.exists)) return null;
+  // A broker without the feature "connectors" refuses the route.
+  if (error?.reason === "UNSUPPORTED" || !(error || pool?.exists)) return null;
   return (
     <Card title="Connector pool">
       {pool && (

@@ -54,8 +54,8 @@ export function SingleNode() {
 
 export function ObjectStore() {
   const loaded = useResource<Answer<"getRemote">>("/remote", { optional: true });
-  // A broker without the feature "remote" refuses the route. Releases up to 0.8.0 answer 404.
-  if (loaded.error?.reason === "UNSUPPORTED" || loaded.error?.status === 404) return null;
+  // A broker without the feature "remote" refuses the route.
+  if (loaded.error?.reason === "UNSUPPORTED") return null;
   return (
     <Card title="Object store">
       <Await loaded={loaded}>

@@ -117,9 +117,6 @@ final class ConnectorKind implements Kind {
     }
 
     private static boolean belongsTo(TenantApi api, JsonNode connector) {
-        if (!connector.has("tenant")) {
-            throw Planner.brokerIsTooOld();
-        }
         return connector.path("tenant").asText().equals(api.tenant());
     }
 
@@ -191,9 +188,6 @@ final class ConnectorKind implements Kind {
         ObjectNode body = connector.toJson();
         kept.forEach(it -> body.withObjectProperty("settings").put(it, HIDDEN));
         JsonNode again = planner.api().send("POST", "/connectors/validate?keepSecrets=true", body);
-        if (texts(again.path("changedSettings")).stream().anyMatch(kept::contains)) {
-            return result; // A broker of 0.7.0 ignores the parameter.
-        }
         for (String setting : kept) {
             planner.warn(
                     "connector '%s' keeps its stored %s, because the broker cannot resolve %s"

@@ -86,9 +86,6 @@ final class Omissions {
 
     private void findTenantSettings(String prefix) {
         JsonNode tenant = api.get(TenantApi.path("tenants", api.tenant()));
-        if (!tenant.has("restrictions")) {
-            addUnknown(PROTOCOL_SETTINGS, "the broker is of an earlier release");
-        }
         tenant.path("restrictions").forEach(it -> addRestriction(it.asText()));
         if (!prefix.isEmpty() && tenant.path("isolated").asBoolean()) {
             add("the isolation and the quotas of the tenant, because it has a prefix");

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.manifest.client.ApiException;
 import io.mortise.secrets.SecretSyntax;
 
 import org.jspecify.annotations.Nullable;
@@ -169,15 +168,7 @@ final class Planner {
     }
 
     private JsonNode validate(Kind kind, ArrayNode list) {
-        try {
-            return api.send("POST", kind.validationPath(), list).path("results");
-        } catch (ApiException refused) {
-            throw refused.status() == 404 ? brokerIsTooOld() : refused;
-        }
-    }
-
-    static ApiException brokerIsTooOld() {
-        return new ApiException(404, "manifests need a broker of version 0.7.0 or later");
+        return api.send("POST", kind.validationPath(), list).path("results");
     }
 
     private @Nullable ObjectNode resolved(Kind kind, Resource resource) {

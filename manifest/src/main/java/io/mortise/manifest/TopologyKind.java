@@ -31,8 +31,7 @@ abstract class TopologyKind implements Kind {
             if (refused.status() != 404 && !refused.reason().equals("UNSUPPORTED")) {
                 throw refused;
             }
-            String message = String.valueOf(refused.getMessage());
-            return message.contains("/topology") ? "the broker is of an earlier release" : message;
+            return String.valueOf(refused.getMessage());
         }
     }
 

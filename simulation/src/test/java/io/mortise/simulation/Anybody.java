@@ -10,14 +10,14 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
+import io.mortise.spi.testing.stubs.SecurityStub;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
 /** A publishing client for which every operation is allowed. */
-final class Anybody implements PublishingClient, Security {
+final class Anybody implements PublishingClient, SecurityStub {
     private final PublishSequence sequence = new PublishSequence();
 
     @Override

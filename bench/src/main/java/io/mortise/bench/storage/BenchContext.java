@@ -18,9 +18,11 @@ import io.mortise.spi.storage.StorageContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -84,5 +86,10 @@ record BenchContext(
         if (!value.isMissingNode()) {
             settings.put(key, value.asText());
         }
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        return Optional.empty();
     }
 }

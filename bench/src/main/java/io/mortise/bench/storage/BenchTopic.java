@@ -12,6 +12,8 @@ import io.mortise.spi.broker.Topic;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A topic with unlimited retention, the given engine and durability, and otherwise the broker's
@@ -53,5 +55,15 @@ record BenchTopic(TopicId id, String engine, Durability durability) implements T
     public String config(String key) {
         String own = configs().get(key);
         return own == null ? TopicPolicy.builtIn(key) : own;
+    }
+
+    @Override
+    public boolean ledHere(int partition) {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<Void> opened() {
+        return CompletableFuture.completedFuture(null);
     }
 }

@@ -36,17 +36,13 @@ public interface Administration {
      * so that the client can be warned. Does not block if {@link #handle} has answered the request
      * with status 200.
      */
-    default List<String> ignoredParameters(Request request) {
-        return List.of();
-    }
+    List<String> ignoredParameters(Request request);
 
     /**
      * Returns true if the addressed node answers a path itself, such as {@code /api/v1/profile}.
      * Such a request must not be {@linkplain PassiveAdminContext#relay relayed}. Does not block.
      */
-    default boolean isNodeRoute(String path) {
-        return false;
-    }
+    boolean isNodeRoute(String path);
 
     /**
      * Returns true if the given token is the admin token, whose bearer acts as {@link
@@ -59,33 +55,25 @@ public interface Administration {
      * {@linkplain PassiveAdminContext#relay relays} the connection. Call it on the connection's
      * event loop.
      */
-    default boolean authorized(byte[] token, Connection connection) {
-        return authorized(token);
-    }
+    boolean authorized(byte[] token, Connection connection);
 
     /**
      * Returns this node's role in its cluster: {@code opening}, {@code copying}, {@code passive} or
      * {@code active}. Returns null on a single node.
      */
-    default @Nullable String role() {
-        return null;
-    }
+    @Nullable String role();
 
     /**
      * Returns false on a member of a cluster that does not count towards the majority, because it
      * has not caught up with the active node.
      */
-    default boolean isInSync() {
-        return true;
-    }
+    boolean isInSync();
 
     /**
      * Returns true on an empty node that waits only for one other node to found the cluster. That
      * may be a running single node, which an orchestrator must now restart.
      */
-    default boolean awaitsFounder() {
-        return false;
-    }
+    boolean awaitsFounder();
 
     /**
      * Handles {@code POST /api/v1/login}, the only request that has no authenticated caller. The
@@ -123,10 +111,7 @@ public interface Administration {
      * Returns {@link #health} for callers who have not logged in. Its alarms name no topic,
      * directory or cause of a failure.
      */
-    default Health publicHealth() {
-        Health health = health();
-        return new Health(health.live(), health.ready(), health.waitingFor());
-    }
+    Health publicHealth();
 
     /** Returns the broker's metrics in the Prometheus text format 0.0.4. */
     String metrics();

@@ -5,7 +5,7 @@
  * of resources.
  */
 @NullMarked
-@Version("0.1.6")
+@Version("0.1.7")
 @Export
 package io.mortise.spi.admin;
 

@@ -3,9 +3,7 @@
 package io.mortise.spi.broker;
 
 import io.mortise.spi.LogId;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
@@ -34,10 +32,7 @@ public interface Broker {
      * @throws io.mortise.spi.RefusedException with {@code UNSUPPORTED} if this broker cannot hold
      *     messages
      */
-    default HeldMessages heldMessages() {
-        throw new RefusedException(
-                Reason.UNSUPPORTED, "this broker does not support held messages");
-    }
+    HeldMessages heldMessages();
 
     Security security();
 
@@ -45,22 +40,16 @@ public interface Broker {
      * Returns the budget for the memory that this node uses on behalf of clients. Always returns
      * the same instance.
      */
-    default MemoryBudget memory() {
-        return MemoryBudget.UNLIMITED;
-    }
+    MemoryBudget memory();
 
     /**
      * Returns the service to which protocols report their messages for distributed tracing. Always
      * returns the same instance.
      */
-    default Tracing tracing() {
-        return Tracing.NONE;
-    }
+    Tracing tracing();
 
     /** Returns the quotas of tenants. Always returns the same instance. */
-    default Quotas quotas() {
-        return Quotas.NONE;
-    }
+    Quotas quotas();
 
     /** Returns the cluster id. Like Kafka's, it consists of 22 characters of base64url. */
     String clusterId();
@@ -75,43 +64,30 @@ public interface Broker {
     List<Node> nodes();
 
     /** Returns the broker nodes that serve clients, ordered by id. Does not block. */
-    default List<Node> brokerNodes() {
-        return List.of(); // default for a single node
-    }
+    List<Node> brokerNodes();
 
     /**
      * Returns the feature level that all nodes support, which is 1 for release 0.6.0 and never
      * falls. A plugin that is released with the broker stores a new format only from the level that
      * introduces it, because a node with the earlier release may become active. Does not block.
      */
-    default int featureLevel() {
-        return Integer.MAX_VALUE; // default for a broker without other nodes
-    }
+    int featureLevel();
 
     /** Returns the nodes that store the partitions. Does not block. */
-    default ReplicaSet replicas() {
-        List<Integer> self = List.of(self().id());
-        return new ReplicaSet(self, self); // default for a single node
-    }
+    ReplicaSet replicas();
 
     /** Returns the other members of the cluster, ordered by id. Does not block. */
-    default List<Member> otherMembers() {
-        return List.of(); // default for a single node
-    }
+    List<Member> otherMembers();
 
     /**
      * Returns the protocol of one of this node's {@linkplain Endpoint#listener listeners}. This is
      * the name under which the plugin requested the listener, such as {@code mqtt} for a listener
      * named {@code mqtts}.
      */
-    default String protocolOf(String listener) {
-        return listener; // default for a broker with one listener per protocol
-    }
+    String protocolOf(String listener);
 
     /** Returns this node's view of the nodes that store the metadata. Does not block. */
-    default MetadataQuorum metadataQuorum() {
-        return MetadataQuorum.alone(self().id(), -1); // default without a metadata log
-    }
+    MetadataQuorum metadataQuorum();
 
     /** Allocates a block of ids for idempotent producers. The ids are never allocated again. */
     CompletionStage<ProducerIdBlock> allocateProducerIds();
@@ -121,9 +97,7 @@ public interface Broker {
      * engine name. Each engine has one or more directories. This method queries the file system and
      * may block, so it must not be called on an event loop.
      */
-    default List<LogDirectory> logDirectories() {
-        return List.of(); // default for a broker without storage engines
-    }
+    List<LogDirectory> logDirectories();
 
     /**
      * A node at which clients reach the broker: a member of the cluster or a broker node.
@@ -194,7 +168,5 @@ public interface Broker {
      *
      * @throws io.mortise.spi.RefusedException if a deletion cannot be stored
      */
-    default void deleteTenantState(TenantId tenant) {
-        // The default is for a broker that stores no such state.
-    }
+    void deleteTenantState(TenantId tenant);
 }

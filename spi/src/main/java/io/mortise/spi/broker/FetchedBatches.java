@@ -36,9 +36,7 @@ public interface FetchedBatches extends AutoCloseable {
      * only for what it has read. Elsewhere it returns null, and {@link
      * Partition#abortedTransactions} has them.
      */
-    default @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
-        return null;
-    }
+    @Nullable List<Partition.AbortedTransaction> abortedTransactions();
 
     @Override
     void close();

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,14 +26,6 @@ import java.util.concurrent.CompletionStage;
 public interface HeldMessages {
     /** The maximum time by which a due time may be in the future: 366 days. */
     long MAX_DELAY_MILLIS = 366 * 24 * 60 * 60 * 1000L;
-
-    /**
-     * The former name of {@link #MAX_DELAY_MILLIS}.
-     *
-     * @deprecated use {@link #MAX_DELAY_MILLIS}
-     */
-    @Deprecated(since = "1.0")
-    long MOST_DELAY_MILLIS = MAX_DELAY_MILLIS;
 
     /**
      * The name of the topic config that delays messages which clients publish without a due time.
@@ -79,15 +70,12 @@ public interface HeldMessages {
      *
      * @return a stage that fails for the same reasons as that of {@code hold}
      */
-    default CompletionStage<Admitted> admit(
+    CompletionStage<Admitted> admit(
             String owner,
             Topic topic,
             int partition,
             List<HeldMessage> messages,
-            @Nullable Once once) {
-        return CompletableFuture.completedFuture(
-                () -> hold(owner, topic, partition, messages, once));
-    }
+            @Nullable Once once);
 
     /** Messages that have passed the limits. An instance that is not needed can be dropped. */
     @ProviderType

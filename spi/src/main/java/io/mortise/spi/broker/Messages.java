@@ -37,9 +37,7 @@ public interface Messages {
     MessageReader read(Partition partition, long offset, Executor loop, Listener listener);
 
     /** Returns access to messages by partition and offset, or null if this broker keeps no logs. */
-    default @Nullable Records records() {
-        return null;
-    }
+    @Nullable Records records();
 
     /**
      * Receives the messages of a reader. It is called on the reader's event loop and must not

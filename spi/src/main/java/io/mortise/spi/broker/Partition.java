@@ -3,7 +3,6 @@
 package io.mortise.spi.broker;
 
 import io.mortise.spi.LogId;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.netty.buffer.ByteBuf;
@@ -20,20 +19,6 @@ import java.util.concurrent.Executor;
  */
 @ProviderType
 public interface Partition {
-    /** A hold that has no effect, for a partition without retention. */
-    RetentionHold NO_HOLD =
-            new RetentionHold() {
-                @Override
-                public void moveTo(long offset) {
-                    // Without retention, no records are deleted.
-                }
-
-                @Override
-                public void close() {
-                    // There is nothing to release.
-                }
-            };
-
     Topic topic();
 
     int index();
@@ -50,22 +35,16 @@ public interface Partition {
      * Returns the first offset on the broker's disks. Reads of earlier records go to an object
      * store, so they are slow and may be refused with {@code REMOTE_UNAVAILABLE}.
      */
-    default long localStartOffset() {
-        return logStartOffset();
-    }
+    long localStartOffset();
 
     /**
      * Returns true if a read from an offset may need an object store. That holds below the local
      * start offset, and for records that broker nodes have written to the store.
      */
-    default boolean mayReadRemotely(long offset) {
-        return offset < localStartOffset();
-    }
+    boolean mayReadRemotely(long offset);
 
     /** Returns the offset after the last record in an object store, or -1 if none is there. */
-    default long remoteEndOffset() {
-        return -1;
-    }
+    long remoteEndOffset();
 
     /**
      * Returns the high watermark. All records below it are as durable as the topic requires.
@@ -77,18 +56,14 @@ public interface Partition {
      * Returns the last stable offset. It is at most the {@link #highWatermark}, and no transaction
      * is open below it. Readers of committed transactions see no records at or above it.
      */
-    default long lastStableOffset() {
-        return highWatermark();
-    }
+    long lastStableOffset();
 
     /**
      * Returns the aborted transactions that may have records from {@code from} (inclusive) to
      * {@code to} (exclusive), in the order of their markers. Readers of committed transactions must
      * skip those records.
      */
-    default List<AbortedTransaction> abortedTransactions(long from, long to) {
-        return List.of();
-    }
+    List<AbortedTransaction> abortedTransactions(long from, long to);
 
     /** Returns the offset after the last one that was assigned. */
     long logEndOffset();
@@ -98,18 +73,14 @@ public interface Partition {
      * the log is not open. The most recent appends may not be included. This queries every range
      * that the engine keeps, so use it for administration and monitoring, not for each message.
      */
-    default long sizeInBytes() {
-        return 0; // default for a partition that stores nothing
-    }
+    long sizeInBytes();
 
     /**
      * Returns the highest record timestamp in the log, in milliseconds since the Unix epoch, or -1
      * if there is none. Like {@link #sizeInBytes}, this queries the storage engine but reads no
      * records.
      */
-    default long maxTimestampMillis() {
-        return -1; // default for a partition that stores nothing
-    }
+    long maxTimestampMillis();
 
     /**
      * Returns the generations of the log, oldest first, or an empty list while the log is not open.
@@ -117,9 +88,7 @@ public interface Partition {
      * records stay in the previous engine until retention deletes them. Like {@link #sizeInBytes},
      * this queries the storage engines.
      */
-    default List<Generation> generations() {
-        return List.of(); // default for a partition that stores nothing
-    }
+    List<Generation> generations();
 
     /**
      * Appends batches to the log. Checks the leader epoch, the producer state and the limits,
@@ -173,24 +142,19 @@ public interface Partition {
      * The marker is refused with {@code FENCED_PRODUCER} if the producer epoch is too old, and with
      * {@code FENCED_COORDINATOR} if the coordinator epoch is too old.
      */
-    default AppendResult endTransaction(
+    AppendResult endTransaction(
             TransactionEnd end,
             int expectedLeaderEpoch,
             AckLevel level,
             Executor executor,
-            @Nullable AppendCallback callback) {
-        return AppendResult.refused(
-                new Refusal(Reason.UNSUPPORTED, logId() + " does not support transactions"));
-    }
+            @Nullable AppendCallback callback);
 
     /**
      * Returns the state of the idempotent and transactional producers that the partition tracks, in
      * no particular order. The result is a copy, so use it for administration and recovery, not for
      * each message.
      */
-    default List<Producer> producers() {
-        return List.of(); // default for a partition that tracks no producers
-    }
+    List<Producer> producers();
 
     /**
      * Runs {@code task} once on {@code executor} when an append that was refused with {@code BUSY}
@@ -226,9 +190,7 @@ public interface Partition {
      * {@code offset} was refused with {@code CORRUPT}. Returns -1 if no later offset is known to be
      * readable.
      */
-    default long readableAfter(long offset) {
-        return -1; // default for a partition that cannot be corrupted
-    }
+    long readableAfter(long offset);
 
     /**
      * Finds the first record whose timestamp is at least {@code timestampMillis}. The callback
@@ -257,10 +219,7 @@ public interface Partition {
      * size and record count treats the hold according to {@code policy}. {@link #advanceStart}
      * ignores holds.
      */
-    default RetentionHold hold(
-            long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
-        return NO_HOLD; // default for a partition without retention
-    }
+    RetentionHold hold(long offset, RetentionHold.Policy policy, RetentionHold.Holder holder);
 
     /**
      * Registers a listener for changes of the log's start and end offsets. The listener is called

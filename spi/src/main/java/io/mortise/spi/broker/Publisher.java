@@ -42,9 +42,7 @@ public interface Publisher extends AutoCloseable {
      * that calls {@link ClientQuota#checkStorage} when a message arrives, and must not have it
      * refused afterwards, for example because it belongs to a transaction.
      */
-    default void skipStorageCheck() {
-        // Default for a broker without quotas.
-    }
+    void skipStorageCheck();
 
     /**
      * Checks the quota of delayed bytes once for several messages, such as those of a transaction.
@@ -54,9 +52,7 @@ public interface Publisher extends AutoCloseable {
      * @throws io.mortise.spi.RefusedException with {@code QUOTA_EXCEEDED} if the tenant has reached
      *     the quota
      */
-    default Registration admitDelayed() {
-        return () -> {}; // default for a broker without quotas
-    }
+    Registration admitDelayed();
 
     /**
      * Returns true if the publisher can accept more messages, and false to signal backpressure. The

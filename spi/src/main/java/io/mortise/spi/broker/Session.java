@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 
@@ -30,7 +29,7 @@ public interface Session {
      * ShareStrategy#HASH_CLIENT_ID} makes publishing sessions store their client id in each record.
      * Without this call, {@link ShareStrategies#DEFAULT} applies.
      */
-    default void useStrategies(ShareStrategies strategies) {}
+    void useStrategies(ShareStrategies strategies);
 
     /**
      * Starts delivery. Deliveries that were still in flight are repeated first, through {@link
@@ -95,17 +94,13 @@ public interface Session {
      * Like {@link #unsubscribe}, but a filter that was requested both with and without a replay
      * stays subscribed until both requests are withdrawn.
      */
-    default void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
-        unsubscribe(requests.stream().map(Unsubscription::filter).toList(), callback);
-    }
+    void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback);
 
     /**
      * Returns the stage of a delivery, so that a protocol can refuse the wrong kind of
      * acknowledgement.
      */
-    default DeliveryStage stage(int deliveryId) {
-        return DeliveryStage.UNKNOWN;
-    }
+    DeliveryStage stage(int deliveryId);
 
     /**
      * Completes a delivery, after the client has acknowledged it (QoS 1) or completed it (QoS 2).
@@ -131,9 +126,7 @@ public interface Session {
      * awaited, nor the end of a burst that was appended to a {@link Partition} directly. The task
      * does not run if the session closes first.
      */
-    default void afterDeliveries(Runnable task) {
-        unsubscribe(List.of(), (_, _) -> task.run()); // default for a session without a backlog
-    }
+    void afterDeliveries(Runnable task);
 
     /**
      * Opens a reader that starts at {@code offset}, or at the log start offset if that is higher,
@@ -148,9 +141,7 @@ public interface Session {
      *
      * @throws RefusedException with {@code UNSUPPORTED} if this session cannot change its receiver
      */
-    default void rebind(Receiver receiver) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this session cannot change its receiver");
-    }
+    void rebind(Receiver receiver);
 
     /** Replaces the session expiry interval that was given when the session was opened. */
     void updateExpiry(long expirySeconds);

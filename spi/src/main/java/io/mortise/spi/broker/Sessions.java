@@ -30,13 +30,8 @@ public interface Sessions {
      *
      * @param gone returns true if the client has disconnected. It may be called from any thread
      */
-    default void open(
-            SessionRequest request,
-            BooleanSupplier gone,
-            Receiver receiver,
-            OpenCallback callback) {
-        open(request, receiver, callback);
-    }
+    void open(
+            SessionRequest request, BooleanSupplier gone, Receiver receiver, OpenCallback callback);
 
     /**
      * Returns false only if no connected session and no queue of the tenant has a filter that
@@ -44,9 +39,7 @@ public interface Sessions {
      * partitions such as Kafka consumers, do not count. May be called from any thread, and does not
      * block.
      */
-    default boolean hasSubscribers(TenantId tenant, Address address) {
-        return true;
-    }
+    boolean hasSubscribers(TenantId tenant, Address address);
 
     /**
      * The parameters with which a connection opens a session.

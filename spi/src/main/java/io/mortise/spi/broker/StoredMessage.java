@@ -21,9 +21,7 @@ public interface StoredMessage {
      * Returns the offset of the message in its partition, or -1 if the message is presented without
      * its log.
      */
-    default long offset() {
-        return -1;
-    }
+    long offset();
 
     /** Returns the address to which the message was published. */
     Address address();
@@ -42,9 +40,7 @@ public interface StoredMessage {
      * protocol plugin uses such headers to pass data from its publishers to its readers. The buffer
      * is borrowed.
      */
-    default @Nullable ByteBuf reserved(char letter) {
-        return null; // default for a message that was never in a log
-    }
+    @Nullable ByteBuf reserved(char letter);
 
     /**
      * Returns the remaining lifetime in seconds, which is at least 1, or -1 if the message never

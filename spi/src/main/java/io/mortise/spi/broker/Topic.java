@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -51,17 +50,13 @@ public interface Topic {
      * #partition} returns null only while the log is not open. Otherwise, another node leads the
      * partition.
      */
-    default boolean ledHere(int partition) {
-        return true; // default for a single-node broker
-    }
+    boolean ledHere(int partition);
 
     /**
      * Returns a stage that completes when every partition led by this node has either opened or
      * failed to open. Callers that need all partitions at startup should wait for it.
      */
-    default CompletionStage<Void> opened() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletionStage<Void> opened();
 
     /**
      * Appends batches to a partition, regardless of which node leads it. If this node is the

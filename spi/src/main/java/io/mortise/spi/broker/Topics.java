@@ -41,9 +41,7 @@ public interface Topics {
      * Like {@link #create}, for a topic that takes messages which the broker has already accepted,
      * such as dead letters. It may use a limited reserve beyond the tenant's quota of partitions.
      */
-    default CompletionStage<Topic> createFromReserve(TopicSpec spec) {
-        return create(spec); // default for a broker without quotas
-    }
+    CompletionStage<Topic> createFromReserve(TopicSpec spec);
 
     /** Performs all checks of {@link #create} without creating the topic. */
     CompletionStage<Void> validate(TopicSpec spec);
@@ -59,10 +57,7 @@ public interface Topics {
      * Creates a topic like {@link #createAutomatically(TenantId, String)}, with a choice of how its
      * name is compared. See {@link TopicSpec#exactName}.
      */
-    default CompletionStage<Topic> createAutomatically(
-            TenantId tenant, String name, boolean exactName) {
-        return createAutomatically(tenant, name); // default if all names are compared exactly
-    }
+    CompletionStage<Topic> createAutomatically(TenantId tenant, String name, boolean exactName);
 
     /** Deletes a topic and its logs, even if queues or sessions lose messages. */
     CompletionStage<Void> delete(TopicId id);
@@ -72,9 +67,7 @@ public interface Topics {
      * case the stage fails with {@code IN_USE}, and the message names some of them. Consumer groups
      * do not prevent the deletion. Use this method for client requests.
      */
-    default CompletionStage<Void> deleteIfUnneeded(TopicId id) {
-        return delete(id); // default for a broker without queues and sessions
-    }
+    CompletionStage<Void> deleteIfUnneeded(TopicId id);
 
     /** Increases the number of partitions to {@code total}. */
     CompletionStage<Void> addPartitions(TopicId id, int total);

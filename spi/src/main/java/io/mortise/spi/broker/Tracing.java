@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Tracing {
     /** An instance that is never active, for a broker without tracing. */
-    Tracing NONE = () -> false;
+    Tracing NONE = new NoTracing();
 
     /** Returns true if a tracing plugin is running. This costs one volatile read. */
     boolean active();
@@ -30,9 +30,7 @@ public interface Tracing {
      * @return the callback to publish the message with. It wraps {@code callback}, or is {@code
      *     callback} itself if the message is not traced
      */
-    default PublishCallback publishing(Peer peer, Message message, PublishCallback callback) {
-        return callback;
-    }
+    PublishCallback publishing(Peer peer, Message message, PublishCallback callback);
 
     /**
      * Reports that one record batch from a client is about to be appended.
@@ -41,9 +39,7 @@ public interface Tracing {
      * @return a callback to be called once with the result of the append, or null if none of the
      *     records is traced
      */
-    default @Nullable Appending appending(Peer peer, String topic, int partition, ByteBuf batch) {
-        return null;
-    }
+    @Nullable Appending appending(Peer peer, String topic, int partition, ByteBuf batch);
 
     /**
      * Reports that a message was written to a client.
@@ -51,8 +47,7 @@ public interface Tracing {
      * @param queue the queue that the message came from, or null if it came from a subscription
      * @param again true if the client may have received the message before
      */
-    default void delivered(
-            Peer peer, StoredMessage message, @Nullable String queue, boolean again) {}
+    void delivered(Peer peer, StoredMessage message, @Nullable String queue, boolean again);
 
     /**
      * Reports that complete batches are being sent to a client. Parts that are in files are not
@@ -60,8 +55,7 @@ public interface Tracing {
      *
      * @param from the offset that the client requested. The client skips earlier records
      */
-    default void fetched(
-            Peer peer, String topic, int partition, FetchedBatches batches, long from) {}
+    void fetched(Peer peer, String topic, int partition, FetchedBatches batches, long from);
 
     /**
      * The client that publishes or receives a message.

@@ -37,9 +37,7 @@ public interface Output {
      * @throws IllegalArgumentException if one of them can never be written. The broker has then
      *     emitted none of them
      */
-    default void emitAll(List<SourceRecord> records) {
-        records.forEach(this::emit);
-    }
+    void emitAll(List<SourceRecord> records);
 
     /**
      * Increments a counter when the next commit succeeds, so a retry counts nothing twice.
@@ -53,7 +51,7 @@ public interface Output {
      * the first such message, until the task is replaced. Later ones are ignored, so a task may
      * call this for each record. A trial run shows none.
      */
-    default void warn(String message) {}
+    void warn(String message);
 
     /**
      * Returns an immutable copy of the state as of the last commit. A large state is decoded as it
@@ -74,7 +72,7 @@ public interface Output {
      * grow much within a batch, or is much larger than its text, calls this cheap method after each
      * record. If the broker has no room, it throws an exception that the task must let propagate.
      */
-    default void reserveHeap(long bytes) {}
+    void reserveHeap(long bytes);
 
     /**
      * Returns the current value of a row of a table. Tables change only between batches. A row that
@@ -87,9 +85,7 @@ public interface Output {
      *     task can cache what it derives from it. The task must not modify the array
      * @throws IllegalStateException if the processor has not declared the table
      */
-    default byte @Nullable [] lookup(String table, String key) {
-        return null;
-    }
+    byte @Nullable [] lookup(String table, String key);
 
     /**
      * Returns true if the task has received all records that were stored when its latest batch was
@@ -103,16 +99,14 @@ public interface Output {
      *
      * @return {@link Long#MAX_VALUE} if it is unknown, as it is outside {@link SinkTask#flush}
      */
-    default long lagNanos(SinkTask.SinkPartition partition) {
-        return caughtUp() ? 0 : Long.MAX_VALUE;
-    }
+    long lagNanos(SinkTask.SinkPartition partition);
 
     /**
      * Asks for the next batch to come from the first of these inputs that has records, instead of
      * from the merge by timestamp. A task uses this hint if its state grows while it waits for a
      * partition. Records that are merged in append order keep that order.
      */
-    default void prefer(List<SinkTask.SinkPartition> partitions) {}
+    void prefer(List<SinkTask.SinkPartition> partitions);
 
     /**
      * Returns true in the last {@link SinkTask#flush} of a trial run. The task should then emit

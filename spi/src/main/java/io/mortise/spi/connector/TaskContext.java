@@ -24,18 +24,14 @@ public interface TaskContext {
      * id of the broker, so several brokers can write to one target. It is the plain name for a
      * connector that was created by release 0.4.0 or earlier.
      */
-    default String qualifiedName() {
-        return connector();
-    }
+    String qualifiedName();
 
     /**
      * Returns the name of a {@link SinkRecord#topic} for use in generated ids. It includes the
      * topic's id, which differs between brokers and changes when the topic is created again. It is
      * the plain name for a connector that was created by release 0.4.0 or earlier.
      */
-    default String qualifiedTopic(String topic) {
-        return topic;
-    }
+    String qualifiedTopic(String topic);
 
     /**
      * Returns an id that differs between records that have had the same offset, because the log
@@ -45,9 +41,7 @@ public interface TaskContext {
      * @return hexadecimal digits; or an empty string for the first branch, and for a sink without
      *     {@link SinkConnector.RecordIdentity#OFFSET_AND_BRANCH}
      */
-    default String logBranch(SinkTask.SinkPartition partition, long offset) {
-        return "";
-    }
+    String logBranch(SinkTask.SinkPartition partition, long offset);
 
     /**
      * Returns the connector's topics. For a sink, these are the topics that it currently reads, and
@@ -60,9 +54,7 @@ public interface TaskContext {
      * Returns true if the broker applies transforms to the records. In that case, {@link
      * SinkRecord#origin} may be any name, not only one of the {@link #topics}.
      */
-    default boolean transformed() {
-        return false;
-    }
+    boolean transformed();
 
     /**
      * Returns the validated settings, with defaults filled in and references to secrets resolved.
@@ -85,16 +77,12 @@ public interface TaskContext {
      * Returns the cluster's feature level, which decides what formats of positions all nodes read.
      * See {@code Broker.featureLevel()}.
      */
-    default int featureLevel() {
-        return Integer.MAX_VALUE;
-    }
+    int featureLevel();
 
     /**
      * Returns true if the broker stores the records that the task rejects in a dead-letter topic.
      */
-    default boolean hasDeadLetterTopic() {
-        return false;
-    }
+    boolean hasDeadLetterTopic();
 
     /**
      * Opens a journal, whose entries outlive the task. Journals are stored in an internal topic
@@ -110,9 +98,7 @@ public interface TaskContext {
      *
      * @throws IllegalStateException if this is not a task of a {@link ProcessorConnector}
      */
-    default Output output() {
-        throw new IllegalStateException("only the tasks of a processor have an output");
-    }
+    Output output();
 
     /**
      * Asks the broker to stop all tasks of the connector and start new ones, so that the work can

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.security.Admission;
@@ -39,65 +38,49 @@ public interface Connection {
     boolean encrypted();
 
     /** Returns true if the client was sent the {@link ConnectionAcceptor#greetingBeforeTls}. */
-    default boolean greeted() {
-        return false; // default for a connection without TLS
-    }
+    boolean greeted();
 
     /**
      * Returns the certificate that the client presented in the TLS handshake, or null if it
      * presented none. The certificate is signed by an authority that the listener trusts. It is
      * available once the client's first bytes have arrived.
      */
-    default @Nullable X509Certificate certificate() {
-        return null; // default for a connection without TLS
-    }
+    @Nullable X509Certificate certificate();
 
     /**
      * Returns the identity in the client's certificate, or null if the client presented none or the
      * listener has no {@code tls.login}. The protocol passes it to {@code Security.identify}. It is
      * available once the client's first bytes have arrived.
      */
-    default @Nullable CertificateLogin certificateLogin() {
-        return null; // default for a connection without TLS
-    }
+    @Nullable CertificateLogin certificateLogin();
 
     /** Returns the listener and the certificate, to be passed to {@code Security.authenticate}. */
-    default ClientOrigin origin() {
-        return new ClientOrigin(listener(), certificate());
-    }
+    ClientOrigin origin();
 
     /**
      * Returns the address that the node which the client reached advertises for this listener, if
      * that is another node of the cluster and relays the connection. Otherwise returns null. On a
      * relayed connection, the channel's own addresses are those of the link between the nodes.
      */
-    default Broker.@Nullable Endpoint relayEndpoint() {
-        return null; // default for a direct connection
-    }
+    Broker.@Nullable Endpoint relayEndpoint();
 
     /**
      * Returns the id of the node that relays this connection. That is this node if the client was
-     * waiting here during its election. Returns -1 for a direct connection, and if the relaying
-     * node runs 0.6.0.
+     * waiting here during its election. Returns -1 for a direct connection.
      */
-    default int relayNodeId() {
-        return -1; // default for a direct connection
-    }
+    int relayNodeId();
 
     /**
-     * Returns the principal that a broker node has authenticated, if it {@linkplain
-     * StatelessProtocolContext#forward forwards} this connection. Otherwise returns null.
+     * Returns the principal that was authenticated elsewhere, such as by a broker node that
+     * {@linkplain StatelessProtocolContext#forward forwards} this connection. Otherwise returns
+     * null.
      */
-    default @Nullable Principal forwardedPrincipal() {
-        return null; // default for a direct connection
-    }
+    @Nullable Principal forwardedPrincipal();
 
     /**
      * Returns true if a file region that is written to the channel is sent without being copied.
      */
-    default boolean supportsSendFile() {
-        return !encrypted();
-    }
+    boolean supportsSendFile();
 
     /**
      * Sets the identity under which the client appears in client lists. Each call replaces the
@@ -107,9 +90,7 @@ public interface Connection {
      *     name; may be empty
      * @param principal the client's principal, or null if it is not known yet
      */
-    default void identified(String name, @Nullable Principal principal) {
-        // Default for a connection that is not listed.
-    }
+    void identified(String name, @Nullable Principal principal);
 
     /**
      * Admits an authenticated client until the connection closes. The kernel counts it against its
@@ -128,9 +109,7 @@ public interface Connection {
      *     connections, with {@code NOT_AUTHORIZED} if the connection was admitted for another
      *     principal, or with {@code NOT_AUTHENTICATED} if it has closed or its admission has ended
      */
-    default AdmittedClient admit(String name, Admission admission) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this connection cannot admit a client");
-    }
+    AdmittedClient admit(String name, Admission admission);
 
     /**
      * Reports that the first complete frame was valid or, for a protocol with authentication, that
@@ -145,17 +124,13 @@ public interface Connection {
      * raises an alarm, or reverts an upgrade that is in progress. It neither logs the error nor
      * closes the connection.
      */
-    default void reportInternalError(Throwable cause) {
-        // Default for a connection that no listener has accepted.
-    }
+    void reportInternalError(Throwable cause);
 
     /**
      * Restarts the first-frame timeout. Call it when reading resumes after the plugin made a client
      * wait in the middle of a frame.
      */
-    default void extendFirstFrameTimeout() {
-        // Default for a connection without a first-frame timeout.
-    }
+    void extendFirstFrameTimeout();
 
     /**
      * Offers the kernel a GET request for a WebSocket upgrade that an HTTP plugin has received. If
@@ -168,12 +143,8 @@ public interface Connection {
      * @return true if the kernel took over the connection, which the plugin must then neither use
      *     nor close; false if the call had no effect
      */
-    default boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers) {
-        return false; // default for a listener without WebSocket support
-    }
+    boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers);
 
     /** Returns the meter of the connection's messages. May be called on any thread. */
-    default TrafficMeter meter() {
-        return TrafficMeter.NONE;
-    }
+    TrafficMeter meter();
 }

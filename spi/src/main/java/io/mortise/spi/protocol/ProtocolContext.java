@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.plugin.Definitions;
@@ -14,8 +12,6 @@ import io.mortise.spi.transaction.Transaction;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
-
-import java.util.concurrent.CompletableFuture;
 
 /** The services that the kernel provides to a protocol plugin. */
 @ProviderType
@@ -31,17 +27,13 @@ public interface ProtocolContext extends PluginContext {
      * @throws io.mortise.spi.RefusedException with {@code UNSUPPORTED} if this broker does not
      *     support transactions
      */
-    default Transaction beginTransaction() {
-        throw new RefusedException(Reason.UNSUPPORTED, "this broker does not support transactions");
-    }
+    Transaction beginTransaction();
 
     /** Returns the store for the objects that clients define through this plugin. */
     Definitions definitions();
 
     /** Returns the store for objects that are not durable, or null if this node has no queues. */
-    default @Nullable TransientDefinitions transientDefinitions() {
-        return null;
-    }
+    @Nullable TransientDefinitions transientDefinitions();
 
     /**
      * Returns the broker's users and access rules, for a protocol through which clients administer
@@ -53,14 +45,10 @@ public interface ProtocolContext extends PluginContext {
     AccessControl accessControl();
 
     /** Returns the audit log, in which administrative changes are recorded. */
-    default Audit audit() {
-        return _ -> CompletableFuture.completedFuture(null); // default without an audit log
-    }
+    Audit audit();
 
     /** Returns the means by which operators control and observe individual clients. */
-    default ClientSupervision supervision() {
-        return ClientSupervision.none(); // default for a broker without administration
-    }
+    ClientSupervision supervision();
 
     /**
      * Opens the listener that the specification names, on the addresses configured for it in

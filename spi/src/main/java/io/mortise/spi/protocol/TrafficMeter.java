@@ -30,6 +30,9 @@ public interface TrafficMeter {
 
                 @Override
                 public void delivered(Topic topic, long messages, long bytes) {}
+
+                @Override
+                public void refused(Refusal refusal) {}
             };
 
     /**
@@ -51,7 +54,5 @@ public interface TrafficMeter {
      * Counts a message or batch from the client that was refused, so that operators learn of
      * publishers that keep failing. The refusal's message should name the topic or queue.
      */
-    default void refused(Refusal refusal) {
-        // default for a broker without statistics
-    }
+    void refused(Refusal refusal);
 }

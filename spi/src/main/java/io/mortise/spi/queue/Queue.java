@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.StoredMessage;
@@ -12,7 +11,6 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -77,10 +75,8 @@ public interface Queue {
      * @param readable tests a borrowed message. It is called on a thread of the broker, never
      *     concurrently, and must neither block nor throw
      */
-    default QueueConsumer consumeReadable(
-            ConsumerSpec spec, QueueListener listener, Predicate<StoredMessage> readable) {
-        return consume(spec, listener); // default for a broker without access rules
-    }
+    QueueConsumer consumeReadable(
+            ConsumerSpec spec, QueueListener listener, Predicate<StoredMessage> readable);
 
     /**
      * Makes a queue with a single user drop the messages that this user may not read, instead of
@@ -90,9 +86,7 @@ public interface Queue {
      *
      * @param readable as for {@link #consumeReadable}
      */
-    default void dropUnreadable(Predicate<StoredMessage> readable) {
-        // default for a broker without access rules
-    }
+    void dropUnreadable(Predicate<StoredMessage> readable);
 
     /**
      * Keeps each group of messages with one consumer. A message's group is the value that a {@link
@@ -106,9 +100,7 @@ public interface Queue {
      * @throws RefusedException with {@code UNSUPPORTED} for a {@link TopicQueue} or a queue that is
      *     ordered by key
      */
-    default void groupBy(String identifier) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this queue does not support groups");
-    }
+    void groupBy(String identifier);
 
     /**
      * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead
@@ -150,11 +142,7 @@ public interface Queue {
      * @return a stage with the value, which is empty if no message is ready, or if the message is
      *     only in the object store or cannot be read within a few seconds
      */
-    default <T> CompletionStage<Optional<T>> peek(
-            Function<StoredMessage, T> mapper, Executor executor) {
-        return CompletableFuture.supplyAsync(
-                Optional::empty, executor); // for a queue without a log
-    }
+    <T> CompletionStage<Optional<T>> peek(Function<StoredMessage, T> mapper, Executor executor);
 
     /**
      * Drops all ready messages. Messages that are in flight to consumers remain.
@@ -177,9 +165,7 @@ public interface Queue {
      * Like {@link #delete}, but refuses with {@code IN_USE} if the queue has any message: ready,
      * delayed, unsettled or dead. The check and the deletion are one step.
      */
-    default CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot count all its messages");
-    }
+    CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor);
 
     /**
      * Like {@link #consumeReadable}, for a consumer that receives only the messages that a selector
@@ -189,14 +175,11 @@ public interface Queue {
      * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid, or with
      *     {@code UNSUPPORTED} for a {@link TopicQueue} or a queue that is ordered by key
      */
-    default QueueConsumer consumeSelected(
+    QueueConsumer consumeSelected(
             ConsumerSpec spec,
             QueueListener listener,
             Predicate<StoredMessage> readable,
-            Selector selector) {
-        throw new RefusedException(
-                Reason.UNSUPPORTED, "this queue does not support selectors on consumers");
-    }
+            Selector selector);
 
     /**
      * Offers a listener the ready messages in delivery order, and then those that arrive later,
@@ -207,11 +190,9 @@ public interface Queue {
      * @param readable as for {@link #consumeReadable}
      * @throws RefusedException with {@code INVALID_REQUEST} if the selector is invalid
      */
-    default QueueBrowser browse(
+    QueueBrowser browse(
             Executor loop,
             QueueListener listener,
             Predicate<StoredMessage> readable,
-            @Nullable Selector selector) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot be browsed");
-    }
+            @Nullable Selector selector);
 }

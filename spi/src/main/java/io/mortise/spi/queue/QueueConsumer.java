@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
-
 import org.osgi.annotation.versioning.ProviderType;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -60,9 +56,7 @@ public interface QueueConsumer {
      * @param token a non-negative token; see {@link QueueLease#token}
      * @param millis the duration, at least 1
      */
-    default void lease(long tag, long token, long millis) {
-        renew(tag, millis);
-    }
+    void lease(long tag, long token, long millis);
 
     /**
      * Returns a stage that completes on the consumer's event loop once all settlements made before
@@ -101,9 +95,7 @@ public interface QueueConsumer {
      * queue's {@linkplain QueueOptions#singleActiveConsumer single active consumer}. The result may
      * change at any time.
      */
-    default boolean active() {
-        return true;
-    }
+    boolean active();
 
     /**
      * Stops delivery to this consumer. It keeps its unsettled messages until it settles them or is
@@ -122,9 +114,7 @@ public interface QueueConsumer {
      * neither towards the delivery limit nor in {@link QueueDelivery#returns}, and no retry delay
      * applies.
      */
-    default void giveBack(long tag) {
-        release(tag); // default for a queue without a delivery limit
-    }
+    void giveBack(long tag);
 
     /**
      * Returns a message to its original position for the other consumers. This consumer is not
@@ -139,9 +129,7 @@ public interface QueueConsumer {
      *     {@link #giveBack}
      * @return false if the consumer cannot exclude another message, which then remains unsettled
      */
-    default boolean exclude(long tag, boolean failed) {
-        return false;
-    }
+    boolean exclude(long tag, boolean failed);
 
     /**
      * Stores a note with an unsettled message, in place of an earlier one. It is as durable as the
@@ -151,9 +139,7 @@ public interface QueueConsumer {
      * @param note taken
      * @return false if the note has more than 8 KB, or the queue's notes would exceed 4 MB
      */
-    default boolean setNote(long tag, byte[] note) {
-        return false;
-    }
+    boolean setNote(long tag, byte[] note);
 
     /**
      * Returns a message that is not delivered again before a delay has passed. A restart of the
@@ -162,18 +148,14 @@ public interface QueueConsumer {
      * @param failed true to count the attempt like {@link #fail}, false to return the message like
      *     {@link #giveBack}
      */
-    default void retryAfter(long tag, long millis, boolean failed) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot delay a message");
-    }
+    void retryAfter(long tag, long millis, boolean failed);
 
     /**
      * Restarts the {@linkplain QueueOptions#acknowledgeWithinMillis acknowledgement timeout} of all
      * unsettled messages whenever this consumer settles its oldest one. A client that works through
      * a large prefetch then times out only if it stops, or if it leaves a message behind.
      */
-    default void extendDeadlinesOnProgress() {
-        // default for a queue without deadlines
-    }
+    void extendDeadlinesOnProgress();
 
     /**
      * Returns a stage that completes on the consumer's event loop once the consumer has been
@@ -182,7 +164,5 @@ public interface QueueConsumer {
      * listener declines a message, or the consumer ends. It waits at most 3 s for a partition that
      * is not open, and 30 s in all. It never fails.
      */
-    default CompletionStage<Void> caughtUp() {
-        return CompletableFuture.completedStage(null); // default for a queue without a log
-    }
+    CompletionStage<Void> caughtUp();
 }

@@ -42,18 +42,14 @@ public interface QueueDelivery {
      * Returns the index of the partition to which {@link StoredMessage#offset} refers. This is
      * meaningful for deliveries from a {@link TopicQueue}.
      */
-    default int partition() {
-        return -1; // default for a message without a log
-    }
+    int partition();
 
     /**
      * Returns the encoded key, value and headers, including the reserved headers. The bytes are
      * those of a record in Kafka's format v2, starting at the key length. The buffer is borrowed.
      * Returns null if the message is presented without its log.
      */
-    default @Nullable ByteBuf recordFields() {
-        return null;
-    }
+    @Nullable ByteBuf recordFields();
 
     /**
      * Returns the message in the form in which sessions receive it. Its {@link Delivery#deliveryId}
@@ -66,14 +62,10 @@ public interface QueueDelivery {
      * Returns true if the message is {@link #redelivered}, or a consumer has {@linkplain
      * QueueConsumer#giveBack given it back}.
      */
-    default boolean acquiredBefore() {
-        return redelivered();
-    }
+    boolean acquiredBefore();
 
     /**
      * Returns the message's {@linkplain QueueConsumer#setNote note}, which is borrowed, or null.
      */
-    default byte @Nullable [] note() {
-        return null;
-    }
+    byte @Nullable [] note();
 }

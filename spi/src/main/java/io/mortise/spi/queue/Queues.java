@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
@@ -12,7 +11,6 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -43,13 +41,8 @@ public interface Queues {
      * The stage fails with {@code INVALID_REQUEST} if one of them is invalid. The filters of an
      * existing queue are not changed.
      */
-    default CompletionStage<Declared> declareSelecting(
-            QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {
-        return CompletableFuture.failedStage(
-                new RefusedException(
-                        Reason.UNSUPPORTED,
-                        "this broker does not support selectors in declarations"));
-    }
+    CompletionStage<Declared> declareSelecting(
+            QueueSpec spec, Collection<QueueFilter> filters, Executor executor);
 
     /**
      * Checks the syntax of a selector.
@@ -57,9 +50,7 @@ public interface Queues {
      * @throws RefusedException with {@code INVALID_REQUEST} and a message that gives the problem
      *     and its position
      */
-    default void validate(Selector selector) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this broker cannot validate selectors");
-    }
+    void validate(Selector selector);
 
     /** Declares a queue without filters. See {@link #declare(QueueSpec, Collection, Executor)}. */
     default CompletionStage<Declared> declare(QueueSpec spec, Executor executor) {
@@ -77,9 +68,7 @@ public interface Queues {
      * the queue exists. If so, all its consumers are on this node too. Otherwise this node has no
      * information about the queue.
      */
-    default boolean ledHere(TenantId tenant, String name) {
-        return true; // default for a single-node broker
-    }
+    boolean ledHere(TenantId tenant, String name);
 
     /** Returns all queues of a tenant that clients have declared, in no particular order. */
     Collection<Queue> all(TenantId tenant);
@@ -88,9 +77,7 @@ public interface Queues {
      * Returns the registry of queues that read whole topics or partitions, or null if the broker
      * does not support them. The result is the same on every call.
      */
-    default @Nullable TopicQueues topicQueues() {
-        return null;
-    }
+    @Nullable TopicQueues topicQueues();
 
     /**
      * The result of a declaration.

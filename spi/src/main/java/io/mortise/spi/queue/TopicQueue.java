@@ -2,13 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
-
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -51,9 +47,7 @@ public interface TopicQueue extends Queue {
     CompletionStage<Void> seek(int partition, long offset, Executor executor);
 
     /** Returns true if records of open and aborted transactions are delivered. */
-    default boolean readsUncommitted() {
-        return false;
-    }
+    boolean readsUncommitted();
 
     /**
      * Sets whether a queue of one partition delivers the records of a transaction immediately,
@@ -65,40 +59,29 @@ public interface TopicQueue extends Queue {
      * @return a stage that completes when the change is durable. It fails with {@code UNSUPPORTED}
      *     for a queue of a whole topic
      */
-    default CompletionStage<Void> readUncommitted(boolean enabled, Executor executor) {
-        return CompletableFuture.failedFuture(
-                new RefusedException(
-                        Reason.UNSUPPORTED, "this queue reads committed records only"));
-    }
+    CompletionStage<Void> readUncommitted(boolean enabled, Executor executor);
 
     /**
      * Sets a lease to expire {@code millis} from now. With 0, the message is released.
      *
      * @return a stage that completes once the result would survive a broker crash
      */
-    default CompletionStage<QueueLease.Result> renewLease(
-            QueueLease lease, long millis, Executor executor) {
-        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // default: no leases
-    }
+    CompletionStage<QueueLease.Result> renewLease(QueueLease lease, long millis, Executor executor);
 
     /**
      * Ends a lease with the given outcome.
      *
      * @return a stage that completes once the result would survive a broker crash
      */
-    default CompletionStage<QueueLease.Result> endLease(
-            QueueLease lease, QueueLease.Outcome outcome, Executor executor) {
-        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // default: no leases
-    }
+    CompletionStage<QueueLease.Result> endLease(
+            QueueLease lease, QueueLease.Outcome outcome, Executor executor);
 
     /**
      * Reports that clients are temporarily unable to reach the queue. The current leases stay
      * valid, but their expiry does not count as a return of the message unless they are renewed
      * first. A restart of the broker has the same effect.
      */
-    default void interruptLeases() {
-        // Default for a queue without leases.
-    }
+    void interruptLeases();
 
     /**
      * The position of a queue in one partition.

@@ -43,9 +43,7 @@ public interface MemoryBudget {
      * Returns true if {@link #admit} would refuse, without counting a refusal. While this returns
      * false, a caller need not determine whether a request adds state.
      */
-    default boolean isFull() {
-        return admit("new state") != null;
-    }
+    boolean isFull();
 
     /**
      * Reserves the whole declared size of a frame or body. If the result is not {@linkplain
@@ -66,17 +64,13 @@ public interface MemoryBudget {
      * #SMALL_BYTES}. Such frames have their own pool, and wait only if very many connections send
      * them at once.
      */
-    default Reservation reserveSmall(long bytes, Executor loop, Holder holder) {
-        return UNLIMITED.reserve(bytes, loop, holder);
-    }
+    Reservation reserveSmall(long bytes, Executor loop, Holder holder);
 
     /**
      * Reserves memory like {@link #reserve}, for a client that has not logged in. Such clients
      * share a separate, smaller pool, so they cannot delay authenticated clients.
      */
-    default Reservation reserveBeforeLogin(long bytes, Executor loop, Holder holder) {
-        return reserve(bytes, loop, holder);
-    }
+    Reservation reserveBeforeLogin(long bytes, Executor loop, Holder holder);
 
     /**
      * Reserves bytes if that is possible without waiting and without overtaking a waiting caller.
@@ -99,21 +93,13 @@ public interface MemoryBudget {
      * have their own pool, because a publisher with an open transaction may keep its memory until
      * it gets its next delivery.
      */
-    default Reservation reserveDelivery(long bytes, Executor loop, Holder holder) {
-        return reserve(bytes, loop, holder);
-    }
+    Reservation reserveDelivery(long bytes, Executor loop, Holder holder);
 
     /** Accounts for an unsent delivery like {@link #charge}, in the pool for deliveries. */
-    default Registration chargeDelivery(long bytes) {
-        return charge(bytes);
-    }
+    Registration chargeDelivery(long bytes);
 
     /** Returns true if {@link #reserveDelivery} would grant these bytes immediately. */
-    default boolean hasDeliveryRoom(long bytes) {
-        try (Registration probe = tryReserve(bytes)) {
-            return probe != null;
-        }
-    }
+    boolean hasDeliveryRoom(long bytes);
 
     /**
      * Returns how many more bytes unsent responses may occupy. The result is zero or negative if
@@ -121,18 +107,14 @@ public interface MemoryBudget {
      * lets it make progress. Responses have their own pool, so that consumers and publishers never
      * wait for each other.
      */
-    default long responseRoom() {
-        return Long.MAX_VALUE;
-    }
+    long responseRoom();
 
     /**
      * Counts the bytes of a response against {@link #responseRoom}.
      *
      * @return a registration that must be closed when the response has been sent or dropped
      */
-    default Registration chargeResponse(long bytes) {
-        return () -> {};
-    }
+    Registration chargeResponse(long bytes);
 
     /**
      * A granted or pending reservation of bytes. Closing it releases the bytes or cancels the wait.

@@ -50,9 +50,7 @@ public interface StorageFile extends AutoCloseable {
      *
      * @return false if direct I/O is not available, in which case nothing was written
      */
-    default boolean appendDirect(ByteBuffer[] sources, long position) throws IOException {
-        return false;
-    }
+    boolean appendDirect(ByteBuffer[] sources, long position) throws IOException;
 
     /**
      * Makes all bytes written so far durable, as well as the file size (fdatasync). After a

@@ -33,6 +33,46 @@ final class UnlimitedMemory implements MemoryBudget {
         return granted;
     }
 
+    @Override
+    public boolean isFull() {
+        return false;
+    }
+
+    @Override
+    public Reservation reserveSmall(long bytes, Executor loop, Holder holder) {
+        return granted;
+    }
+
+    @Override
+    public Reservation reserveBeforeLogin(long bytes, Executor loop, Holder holder) {
+        return granted;
+    }
+
+    @Override
+    public Reservation reserveDelivery(long bytes, Executor loop, Holder holder) {
+        return granted;
+    }
+
+    @Override
+    public Registration chargeDelivery(long bytes) {
+        return granted;
+    }
+
+    @Override
+    public boolean hasDeliveryRoom(long bytes) {
+        return true;
+    }
+
+    @Override
+    public long responseRoom() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public Registration chargeResponse(long bytes) {
+        return granted;
+    }
+
     private static final class Granted implements Reservation {
         @Override
         public boolean isGranted() {

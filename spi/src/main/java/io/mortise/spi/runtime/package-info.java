@@ -6,7 +6,7 @@
  * kernel's runtime and tests create real implementations.
  */
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 @Export
 package io.mortise.spi.runtime;
 

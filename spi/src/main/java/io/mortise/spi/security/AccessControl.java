@@ -37,44 +37,32 @@ public interface AccessControl {
     List<AccessRule> rules(TenantId tenant);
 
     /** Returns the rules of all tenants, in no particular order. */
-    default List<AccessRule> rules() {
-        return rules(TenantId.DEFAULT); // default for a single-tenant broker
-    }
+    List<AccessRule> rules();
 
     /** Returns the groups of a user, whose {@link AccessRule#GROUP} rules apply to it. */
-    default List<String> groups(Principal user) {
-        return List.of(); // default for a broker without groups
-    }
+    List<String> groups(Principal user);
 
     /**
      * Returns the allow and deny rules that match a request. The parameters are those of {@link
      * Security#allowed}. This scans all rules and must not be called on an event loop.
      */
-    default List<AccessRule> matching(
-            Principal principal, String host, Operation operation, ResourceType type, String name) {
-        return List.of(); // default for a broker without access rules
-    }
+    List<AccessRule> matching(
+            Principal principal, String host, Operation operation, ResourceType type, String name);
 
     /**
      * Returns an explanation for the rule's author if the rule can never match a request, or null
      * if it can.
      */
-    default @Nullable String fault(AccessRule rule) {
-        return null;
-    }
+    @Nullable String fault(AccessRule rule);
 
     /**
      * Returns the isolated tenants, which are those that an operator has created explicitly. This
      * scans the metadata and must not be called on an event loop.
      */
-    default Set<TenantId> isolatedTenants() {
-        return Set.of(); // default for a single-tenant broker
-    }
+    Set<TenantId> isolatedTenants();
 
     /** Returns true if the tenant is one of the {@link #isolatedTenants}. */
-    default boolean isIsolated(TenantId tenant) {
-        return false; // default for a single-tenant broker
-    }
+    boolean isIsolated(TenantId tenant);
 
     /**
      * Returns the principal as which a client acts in a tenant, or null if it may not enter the
@@ -84,12 +72,7 @@ public interface AccessControl {
      *
      * @param host the client's address
      */
-    default @Nullable Principal enter(Principal client, String host, TenantId tenant) {
-        // The default is for a broker without isolated tenants.
-        return client.tenant().equals(tenant) || client.tenant().equals(TenantId.DEFAULT)
-                ? new Principal(tenant, client.name(), client.anonymous())
-                : null;
-    }
+    @Nullable Principal enter(Principal client, String host, TenantId tenant);
 
     /**
      * Returns true if a user of the client's tenant has a right to administer the broker that the

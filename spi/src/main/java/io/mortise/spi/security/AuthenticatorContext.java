@@ -17,7 +17,5 @@ public interface AuthenticatorContext extends PluginContext {
      * whose user name no authenticator knows. In that case, an authenticator need not delay its
      * verdict to conceal which user names exist.
      */
-    default boolean anonymous() {
-        return false;
-    }
+    boolean anonymous();
 }

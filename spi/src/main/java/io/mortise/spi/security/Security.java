@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.security;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 
@@ -39,35 +38,28 @@ public interface Security {
      *
      * @param gone returns true if the client has disconnected. It may be called from any thread
      */
-    default void authenticate(
+    void authenticate(
             Credentials credentials,
             BooleanSupplier gone,
             Executor executor,
-            AuthenticationCallback callback) {
-        authenticate(credentials, executor, callback);
-    }
+            AuthenticationCallback callback);
 
     /**
      * Authenticates a client like the overload without {@code origin}, and tells the authenticators
      * its listener and certificate.
      */
-    default void authenticate(
+    void authenticate(
             Credentials credentials,
             ClientOrigin origin,
             BooleanSupplier gone,
             Executor executor,
-            AuthenticationCallback callback) {
-        authenticate(credentials, gone, executor, callback);
-    }
+            AuthenticationCallback callback);
 
     /**
      * Authenticates a user by name alone, because the name comes from a client certificate that the
      * listener trusts. The callback is called as for {@link #authenticate}.
      */
-    default void identify(String name, Executor executor, AuthenticationCallback callback) {
-        Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no users");
-        executor.execute(() -> callback.completed(null, refusal));
-    }
+    void identify(String name, Executor executor, AuthenticationCallback callback);
 
     /**
      * Authenticates a client by the {@code certificateLogin} of its connection. The user need not
@@ -76,24 +68,17 @@ public interface Security {
      *
      * @param client describes the client for the log; its user name and password are ignored
      */
-    default void identify(
+    void identify(
             CertificateLogin login,
             Credentials client,
             Executor executor,
-            AuthenticationCallback callback) {
-        Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no certificate logins");
-        executor.execute(() -> callback.completed(null, refusal));
-    }
+            AuthenticationCallback callback);
 
     /** Returns true if a {@link BearerAuthenticator} is running. */
-    default boolean acceptsTokens() {
-        return false;
-    }
+    boolean acceptsTokens();
 
     /** Returns true if a {@link ProofAuthenticator} is running. */
-    default boolean acceptsProofs() {
-        return false;
-    }
+    boolean acceptsProofs();
 
     /**
      * Begins a SCRAM login. Does not block.
@@ -101,9 +86,7 @@ public interface Security {
      * @param claimed credentials with the user name and no password
      * @return the login, or null if {@link #acceptsProofs} is false
      */
-    default @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
-        return null;
-    }
+    @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism);
 
     /**
      * Authenticates a client that has signed a request with its user's {@linkplain
@@ -115,24 +98,18 @@ public interface Security {
      * @param signature the HMAC-SHA1 of {@code signed}, keyed with the UTF-8 bytes of the secret.
      *     Both arrays are lent until the callback is called
      */
-    default void verify(
+    void verify(
             Credentials claimed,
             byte[] signature,
             byte[] signed,
             Executor executor,
-            AuthenticationCallback callback) {
-        Refusal refusal =
-                new Refusal(Reason.UNSUPPORTED, "this broker does not support signing secrets");
-        executor.execute(() -> callback.completed(null, refusal));
-    }
+            AuthenticationCallback callback);
 
     /**
      * Returns the signing key of a user that {@link #verify} has authenticated. For any other
      * principal, the key verifies no signature.
      */
-    default SigningKey signingKey(Principal principal) {
-        return (_, _) -> false;
-    }
+    SigningKey signingKey(Principal principal);
 
     /**
      * Returns true if the access rules allow {@code principal} to perform the operation. This reads
@@ -151,9 +128,7 @@ public interface Security {
      * Returns true if the access rules allow the operation for a client that has an id, to which
      * rules can refer with {@link AccessRule#CLIENT_ID}.
      */
-    default boolean allowed(Client client, Operation operation, ResourceType type, String name) {
-        return allowed(client.principal(), client.host(), operation, type, name);
-    }
+    boolean allowed(Client client, Operation operation, ResourceType type, String name);
 
     /**
      * Returns a test for the names on which a rule explicitly denies an operation. Use it where the
@@ -168,14 +143,12 @@ public interface Security {
      * @param counted selects the deny rules that count
      * @return null if no such rule applies to the principal
      */
-    default @Nullable Predicate<String> denials(
+    @Nullable Predicate<String> denials(
             Principal principal,
             String host,
             Operation operation,
             ResourceType type,
-            Predicate<AccessRule> counted) {
-        return null; // default for a broker without access rules
-    }
+            Predicate<AccessRule> counted);
 
     /**
      * Returns a test for the record keys whose addresses in a topic are denied, as {@code
@@ -189,10 +162,8 @@ public interface Security {
      * @param operation {@code READ} or {@code WRITE}
      * @return null if no rule can deny a part of the topic
      */
-    default @Nullable Predicate<byte[]> deniedKeys(
-            Principal principal, String host, Operation operation, String topic) {
-        return null; // default for a broker without access rules
-    }
+    @Nullable Predicate<byte[]> deniedKeys(
+            Principal principal, String host, Operation operation, String topic);
 
     /**
      * Returns true if one of the selected allow rules matches a request, or if the principal needs
@@ -201,32 +172,26 @@ public interface Security {
      *
      * @param counted selects the allow rules that count
      */
-    default boolean granted(
+    boolean granted(
             Principal principal,
             String host,
             Operation operation,
             ResourceType type,
             String name,
-            Predicate<AccessRule> counted) {
-        return allowed(principal, host, operation, type, name);
-    }
+            Predicate<AccessRule> counted);
 
     /**
      * Logs for the operator that a client's request was denied. Each client is logged at most once
      * per minute.
      */
-    default void refused(
-            Principal principal, String host, Operation operation, ResourceType type, String name) {
-        // By default, denials are not logged.
-    }
+    void refused(
+            Principal principal, String host, Operation operation, ResourceType type, String name);
 
     /**
      * Returns true if any rule refers to client ids. In that case, an authorization result for one
      * client does not apply to other clients.
      */
-    default boolean knowsIds() {
-        return false;
-    }
+    boolean knowsIds();
 
     /** A client whose request is being authorized. */
     interface Client {

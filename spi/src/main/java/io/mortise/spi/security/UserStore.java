@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -29,9 +28,7 @@ public interface UserStore {
      * Returns the stored user who logs in with a name, in whichever tenant, or null if there is
      * none. If several tenants have a user of that name, only that of the default tenant is found.
      */
-    default @Nullable StoredUser find(String name) {
-        return find(TenantId.DEFAULT, name); // default for a single-tenant broker
-    }
+    @Nullable StoredUser find(String name);
 
     /**
      * Returns true if there are no users at all. Without users, loopback listeners accept anonymous
@@ -65,25 +62,8 @@ public interface UserStore {
      *     not exist. It is called on the metadata thread, possibly more than once. If it throws a
      *     {@link io.mortise.spi.RefusedException}, the stage fails
      */
-    default CompletionStage<Void> update(
-            TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
-        // This default assumes a single writer. The kernel's implementation is atomic.
-        return CompletableFuture.completedFuture(find(tenant, name))
-                .thenCompose(
-                        user -> {
-                            StoredCredential next =
-                                    change.apply(
-                                            user == null
-                                                    ? null
-                                                    : StoredCredential.parse(user.credential()));
-                            if (next != null) {
-                                return put(new StoredUser(tenant, name, next.text()));
-                            }
-                            return user == null
-                                    ? CompletableFuture.completedFuture(null)
-                                    : remove(tenant, name);
-                        });
-    }
+    CompletionStage<Void> update(
+            TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change);
 
     /**
      * Removes a user and the rules that allow it something by name. The stage fails with {@code

@@ -25,7 +25,5 @@ public interface StorageContext extends PluginContext {
      * files and cannot use a {@link FileLayer}. Simulations cannot corrupt or lose such files, so
      * their durability after a power loss depends on the library's own guarantees.
      */
-    default Optional<Path> directory() {
-        return Optional.empty();
-    }
+    Optional<Path> directory();
 }

@@ -6,7 +6,7 @@
  * epochs, producer state and searches by timestamp.
  */
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 @Export
 package io.mortise.spi.storage;
 

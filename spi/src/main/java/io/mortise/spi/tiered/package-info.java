@@ -5,7 +5,7 @@
  * its only implementation. It may change in any release.
  */
 @NullMarked
-@Version("0.1.1")
+@Version("0.1.2")
 @Export
 package io.mortise.spi.tiered;
 

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.transaction;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.broker.Topic;
@@ -30,14 +28,6 @@ import java.util.concurrent.CompletionStage;
 public interface Transaction {
     /** The maximum total size of the records in one transaction, in bytes. */
     int MAX_BYTES = 32 << 20;
-
-    /**
-     * The former name of {@link #MAX_BYTES}.
-     *
-     * @deprecated use {@link #MAX_BYTES}
-     */
-    @Deprecated(since = "1.0")
-    int MOST_BYTES = MAX_BYTES;
 
     /**
      * Adds a record. The records of one partition keep their order. The key, value and headers are
@@ -91,17 +81,11 @@ public interface Transaction {
      * @param publisher an open publisher of the calling thread, as the broker returned it
      * @param message its payload is taken, even if the message is refused
      */
-    default void publish(Publisher publisher, Message message) {
-        message.payload().release();
-        throw new RefusedException(
-                Reason.UNSUPPORTED, "this transaction cannot publish to addresses");
-    }
+    void publish(Publisher publisher, Message message);
 
     /**
      * Like {@link #publish}, for {@link Publisher#publishAuthorized}. The message may be delayed,
      * in which case only queues hold it back.
      */
-    default void publishAuthorized(Publisher publisher, Message message) {
-        publish(publisher, message);
-    }
+    void publishAuthorized(Publisher publisher, Message message);
 }

@@ -5,7 +5,7 @@
  * messages of queues.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.transaction;
 

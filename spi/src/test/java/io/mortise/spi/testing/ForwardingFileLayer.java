@@ -5,6 +5,7 @@ package io.mortise.spi.testing;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.StorageFile;
+import io.mortise.spi.testing.stubs.StorageFileStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ public class ForwardingFileLayer implements FileLayer {
      * A file that forwards all calls to a delegate. It refuses direct I/O, so that a subclass that
      * overrides {@code write} sees every write.
      */
-    public static class File implements StorageFile {
+    public static class File implements StorageFileStub {
         private final StorageFile file;
 
         public File(StorageFile file) {

@@ -8,8 +8,11 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.UserStore;
+import io.mortise.spi.testing.stubs.UserStoreStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +62,45 @@ public final class MemoryAccessControl implements AccessControl {
         return CompletableFuture.completedFuture(null);
     }
 
-    private static final class MemoryUsers implements UserStore {
+    @Override
+    public List<AccessRule> rules() {
+        return rules(TenantId.DEFAULT);
+    }
+
+    @Override
+    public List<String> groups(Principal user) {
+        return List.of();
+    }
+
+    @Override
+    public List<AccessRule> matching(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        return List.of();
+    }
+
+    @Override
+    public @Nullable String fault(AccessRule rule) {
+        return null;
+    }
+
+    @Override
+    public Set<TenantId> isolatedTenants() {
+        return Set.of();
+    }
+
+    @Override
+    public boolean isIsolated(TenantId tenant) {
+        return false;
+    }
+
+    @Override
+    public @Nullable Principal enter(Principal client, String host, TenantId tenant) {
+        return client.tenant().equals(tenant) || client.tenant().equals(TenantId.DEFAULT)
+                ? new Principal(tenant, client.name(), client.anonymous())
+                : null;
+    }
+
+    private static final class MemoryUsers implements UserStoreStub {
         private final List<StoredUser> all = new ArrayList<>();
         private final List<Listener> listeners = new ArrayList<>();
         private final Map<Principal, Long> removals = new HashMap<>();

@@ -13,13 +13,13 @@ import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
+import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
-import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.AccessControl;
@@ -29,6 +29,10 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.testing.stubs.BrokerStub;
+import io.mortise.spi.testing.stubs.ProtocolContextStub;
+import io.mortise.spi.testing.stubs.PublisherStub;
+import io.mortise.spi.testing.stubs.SecurityStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +50,7 @@ import java.util.random.RandomGenerator;
  * routed to queues and are not stored in logs. The broker uses a fake clock, which does not advance
  * by itself.
  */
-public final class MemoryBroker implements ProtocolContext, Broker, Messages, Security {
+public final class MemoryBroker implements ProtocolContextStub, BrokerStub, Messages, SecurityStub {
     private boolean starting;
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final MemoryAccessControl access = new MemoryAccessControl();
@@ -70,7 +74,7 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
         message.payload().release();
     }
 
-    private final class MemoryPublisher implements Publisher {
+    private final class MemoryPublisher implements PublisherStub {
         private final TenantId tenant;
 
         MemoryPublisher(TenantId tenant) {
@@ -236,5 +240,10 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
     @Override
     public Registration onRevoked(RevocationListener listener) {
         return () -> {};
+    }
+
+    @Override
+    public @Nullable Records records() {
+        return null;
     }
 }

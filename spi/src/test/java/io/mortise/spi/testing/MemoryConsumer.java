@@ -4,8 +4,8 @@ package io.mortise.spi.testing;
 
 import io.mortise.spi.Refusal;
 import io.mortise.spi.queue.ConsumerSpec;
-import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.testing.stubs.QueueConsumerStub;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * A consumer of a {@link MemoryQueue}. Its methods run on the consumer's event loop, except for
  * those that the queue calls.
  */
-final class MemoryConsumer implements QueueConsumer {
+final class MemoryConsumer implements QueueConsumerStub {
     private final MemoryQueue queue;
     private final ConsumerSpec spec;
     private final QueueListener listener;

@@ -5,11 +5,11 @@ package io.mortise.spi.testing;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Message;
-import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.testing.stubs.StoredMessageStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /** A message in a {@link MemoryQueue}. Messages are ordered by arrival. */
-final class MemoryMessage implements StoredMessage, Comparable<MemoryMessage> {
+final class MemoryMessage implements StoredMessageStub, Comparable<MemoryMessage> {
     private final long number;
     private final Address address;
     private final List<Header> headers;
@@ -77,6 +77,26 @@ final class MemoryMessage implements StoredMessage, Comparable<MemoryMessage> {
         public Delivery message() {
             throw new UnsupportedOperationException(
                     "MemoryMessage does not support session deliveries");
+        }
+
+        @Override
+        public int partition() {
+            return -1;
+        }
+
+        @Override
+        public @Nullable ByteBuf recordFields() {
+            return null;
+        }
+
+        @Override
+        public boolean acquiredBefore() {
+            return redelivered();
+        }
+
+        @Override
+        public byte @Nullable [] note() {
+            return null;
         }
     }
 

@@ -4,19 +4,24 @@ package io.mortise.spi.testing;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueBrowser;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.Selector;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * An in-memory FIFO queue that delivers to its consumers in round-robin order. The only queue
@@ -214,5 +220,43 @@ public final class MemoryQueue implements Queue {
         List.copyOf(consumers).forEach(it -> it.closed(gone));
         consumers.clear();
         return CompletableFuture.completedFuture((long) ready.size());
+    }
+
+    @Override
+    public QueueConsumer consumeReadable(
+            ConsumerSpec spec, QueueListener listener, Predicate<StoredMessage> readable) {
+        return consume(spec, listener);
+    }
+
+    @Override
+    public void dropUnreadable(Predicate<StoredMessage> readable) {}
+
+    @Override
+    public void groupBy(String identifier) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue does not support groups");
+    }
+
+    @Override
+    public CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot count all its messages");
+    }
+
+    @Override
+    public QueueConsumer consumeSelected(
+            ConsumerSpec spec,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            Selector selector) {
+        throw new RefusedException(
+                Reason.UNSUPPORTED, "this queue does not support selectors on consumers");
+    }
+
+    @Override
+    public QueueBrowser browse(
+            Executor loop,
+            QueueListener listener,
+            Predicate<StoredMessage> readable,
+            @Nullable Selector selector) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot be browsed");
     }
 }

@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.Queues;
+import io.mortise.spi.queue.Selector;
+import io.mortise.spi.queue.TopicQueues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,5 +91,29 @@ public final class MemoryQueues implements Queues {
                     }
                 });
         return found;
+    }
+
+    @Override
+    public CompletionStage<Declared> declareSelecting(
+            QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {
+        return CompletableFuture.failedStage(
+                new RefusedException(
+                        Reason.UNSUPPORTED,
+                        "this broker does not support selectors in declarations"));
+    }
+
+    @Override
+    public void validate(Selector selector) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this broker cannot validate selectors");
+    }
+
+    @Override
+    public boolean ledHere(TenantId tenant, String name) {
+        return true;
+    }
+
+    @Override
+    public @Nullable TopicQueues topicQueues() {
+        return null;
     }
 }

@@ -10,7 +10,8 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
+import io.mortise.spi.testing.stubs.TopicStub;
+import io.mortise.spi.testing.stubs.TopicsStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** An in-memory registry of the topics of a single node. The topics have no logs. */
-public final class MemoryTopics implements Topics {
+public final class MemoryTopics implements TopicsStub {
     private final Map<TopicId, MemoryTopic> all = new LinkedHashMap<>();
 
-    private static final class MemoryTopic implements Topic {
+    private static final class MemoryTopic implements TopicStub {
         private final TopicId id = new TopicId(UUID.randomUUID());
         private final TopicSpec spec;
         private final Map<String, String> configs;

@@ -13,6 +13,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mortise.spi.testing.CapturedLog;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,23 @@ class ManagementUsersTest {
             assertThatThrownBy(() -> channel.basicGet("ann-1", true))
                     .hasStackTraceContaining("refused for user 'ANONYMOUS'");
         }
+    }
+
+    @Test
+    void aDeniedRequestIsLogged() throws Exception {
+        boss.expect(201, "PUT", "users/cid", "{'password': 'p', 'tags': 'management'}");
+        boss.expect(
+                201,
+                "PUT",
+                "permissions/%2F/cid",
+                "{'configure': '^cid-', 'write': '', 'read': ''}");
+        try (var log = new CapturedLog();
+                var cid = new ManagementClient(broker, "cid", "p")) {
+            cid.refused(401, "refused", "PUT", "queues/%2F/foreign", "{}");
+
+            assertThat(log.text()).containsPattern("User 'cid' at .* is refused .* 'foreign'");
+        }
+        boss.expect(204, "DELETE", "users/cid", "");
     }
 
     @Test

@@ -433,7 +433,7 @@ class OpenApiTest {
         return TestBundle.of("sink")
                 .version(version)
                 .kind("connector", "io.mortise.spi.connector.ConnectorProvider")
-                .spiRange("[0.2,0.3)")
+                .spiRange("[1.0,2)")
                 .imports("io.mortise.spi.connector")
                 .provider("made.Sink");
     }

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import java.util.Map;
 /** Plugins are installed, upgraded and removed on all nodes, through any node. */
 @Tag("system")
 class ClusterPluginsTest {
-    private static final Path JARS = Path.of("src", "test", "plugins", "0.6.0");
+    private static final Path JARS = Path.of("src", "test", "plugins", "0.9.0");
 
     @TempDir private Path folder;
 
@@ -50,8 +52,14 @@ class ClusterPluginsTest {
                     away,
                     "connector create files --plugin my-files --topics room --set file=" + file);
             try (var socket = new Socket("127.0.0.1", cluster.node(away).port("my-lines"))) {
-                socket.getOutputStream().write("room/kitchen after\n".getBytes(UTF_8));
-                assertThat(socket.getInputStream().readNBytes(2)).asString().isEqualTo("OK");
+                socket.getOutputStream().write("LOGIN\nPUB room/kitchen after\n".getBytes(UTF_8));
+                assertThat(
+                                new BufferedReader(
+                                                new InputStreamReader(
+                                                        socket.getInputStream(), UTF_8))
+                                        .lines()
+                                        .limit(2))
+                        .containsExactly("OK", "OK");
             }
             assertThat(cluster.read("room")).containsExactly("0=before", "1=after");
             Await.until(
@@ -68,7 +76,7 @@ class ClusterPluginsTest {
         try (var cluster = new EmbeddedCluster(folder, "").start()) {
             cluster.awaitInSync();
             int passive = cluster.passive();
-            cluster.command(passive, "plugin install " + JARS.resolveSibling("0.5.0/my-lines.jar"));
+            cluster.command(passive, "plugin install " + JARS.resolveSibling("0.8.0/my-lines.jar"));
             String first = cluster.node(passive).plugins().status("my-lines").bundle();
 
             cluster.command(passive, "plugin upgrade " + JARS.resolve("my-lines.jar"));

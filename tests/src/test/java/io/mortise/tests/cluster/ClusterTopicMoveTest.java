@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 @Tag("system")
 @Tag("no-rerun")
 class ClusterTopicMoveTest {
-    private static final Path ENGINE = Path.of("src", "test", "plugins", "0.6.0", "my-storage.jar");
+    private static final Path ENGINE = Path.of("src", "test", "plugins", "0.9.0", "my-storage.jar");
     private static final String MOVE = "topic move room --engine segment";
     private static final String UNINSTALL = "plugin uninstall my-storage";
 

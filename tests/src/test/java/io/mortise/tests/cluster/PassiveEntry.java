@@ -8,6 +8,7 @@ import io.mortise.kernel.broker.EmbeddedBroker.Builder;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.ConnectorsRole;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.testing.Await;
@@ -279,7 +280,7 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
             // The first node has the shortest timeout, and so usually wins the election.
             var cluster =
                     id == SIZE
-                            ? ClusterConfig.ofBrokerNode(peers, null)
+                            ? ClusterConfig.ofBrokerNode(peers, null, ConnectorsRole.NONE)
                             : new ClusterConfig(
                                     peers, null, id == 0 ? 4_000 : 9_000, 1 << 30, 100 << 20);
             return builder.config(

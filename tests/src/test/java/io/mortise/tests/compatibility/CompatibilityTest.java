@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Compares this build with the last release. CONTRIBUTING.md describes how to renew the baseline.
@@ -34,18 +35,19 @@ final class CompatibilityTest {
 
     @Test
     void nothingBreaksTheLastRelease(@TempDir Path folder) throws Exception {
-        String release = lastRelease();
-        Path baseline = BASELINES.resolve(release);
+        Path baseline =
+                Boolean.getBoolean("mortise.storeBaseline")
+                        ? BASELINES.resolve(spiBaseline())
+                        : lastRelease();
         Map<String, Inventory> inventories = scan(folder);
         if (Boolean.getBoolean("mortise.storeBaseline")) {
             store(inventories, baseline);
         }
-        assertThat(baseline).as("the baseline that .ci/fixture stores").isDirectory();
 
         Path spi =
                 ROOT.resolve(
                         "spi/baseline/io/mortise/mortise-spi/%1$s/mortise-spi-%1$s.jar"
-                                .formatted(release));
+                                .formatted(spiBaseline()));
         List<Break> breaks =
                 new ArrayList<>(
                         SpiScanner.scan(ROOT.resolve("spi/target/classes"))
@@ -63,11 +65,21 @@ final class CompatibilityTest {
         }
 
         assertThat(breaks)
-                .as("incompatible changes since %s; see Compatibility in CONTRIBUTING.md", release)
+                .as(
+                        "incompatible changes since %s; see Compatibility in CONTRIBUTING.md",
+                        baseline.getFileName())
                 .isEmpty();
     }
 
-    private static String lastRelease() throws IOException {
+    private static Path lastRelease() throws IOException {
+        try (Stream<Path> folders = Files.list(BASELINES)) {
+            List<Path> releases = folders.toList();
+            assertThat(releases).as("the baseline that .ci/fixture stores").hasSize(1);
+            return releases.getFirst();
+        }
+    }
+
+    private static String spiBaseline() throws IOException {
         return Pattern.compile("<spi\\.baseline>([^<]+)<")
                 .matcher(Files.readString(ROOT.resolve("spi/pom.xml")))
                 .results()

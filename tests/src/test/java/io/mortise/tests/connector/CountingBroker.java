@@ -25,7 +25,7 @@ final class CountingBroker implements AutoCloseable {
               "id": "connector-counting",
               "kind": "connector",
               "version": "1.0.0",
-              "spi": {"io.mortise.spi.connector": "[0.2,0.3)"},
+              "spi": {"io.mortise.spi.connector": "[1.0,2)"},
               "provides": ["io.mortise.spi.connector.ConnectorProvider"],
               "config": {},
               "licence": "Apache-2.0",

@@ -57,7 +57,7 @@ class PublisherIdentityTest {
               "id": "connector-headers",
               "kind": "connector",
               "version": "1.0.0",
-              "spi": {"io.mortise.spi.connector": "[0.2,0.3)"},
+              "spi": {"io.mortise.spi.connector": "[1.0,2)"},
               "provides": ["io.mortise.spi.connector.ConnectorProvider"],
               "config": {},
               "licence": "Apache-2.0",

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 
 /** The connector plugin that the browser installs. */
 final class ExamplePlugin {
-    static final Path JAR = Browser.ROOT.resolve("tests/src/test/plugins/0.3.0/my-files.jar");
+    static final Path JAR = Browser.ROOT.resolve("tests/src/test/plugins/0.9.0/my-files.jar");
 
     private ExamplePlugin() {}
 

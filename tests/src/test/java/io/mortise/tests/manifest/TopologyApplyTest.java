@@ -7,14 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
-import io.mortise.kernel.plugin.TestBundle;
-
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -305,34 +300,6 @@ final class TopologyApplyTest extends TenantFixture {
             broker.run("plugin start protocol-amqp").ok();
         }
         assertThat(export()).isEqualTo(before);
-    }
-
-    @Test
-    void pluginOfAnEarlierReleaseIsNamed(@TempDir Path other) throws Exception {
-        byte[] jar =
-                TestBundle.of("protocol-amqp")
-                        .version("0.6.0")
-                        .kind("protocol", "io.mortise.spi.protocol.ProtocolProvider")
-                        .spiRange("[0.1,0.2)")
-                        .provider("made.Earlier")
-                        .source(
-                                "made.Earlier",
-                                """
-                                package made;
-                                import io.mortise.spi.protocol.*;
-                                public class Earlier implements ProtocolProvider, Protocol {
-                                    public Protocol start(ProtocolContext context) { return this; }
-                                    public boolean ready() { return true; }
-                                    public void drain(long timeoutNanos) {}
-                                    public void close() {}
-                                }
-                                """)
-                        .bytes();
-        try (var earlier = new SharedBroker(other, "")) {
-            earlier.run("plugin install " + Files.write(other.resolve("amqp.jar"), jar)).ok();
-
-            assertUnavailable(earlier, "default", "protocol-amqp is of a release before 0.7.0");
-        }
     }
 
     private static void assertUnavailable(SharedBroker target, String tenant, String cause)

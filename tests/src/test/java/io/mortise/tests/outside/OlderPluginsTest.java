@@ -14,8 +14,10 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.distribution.Shipped;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,8 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -62,28 +66,87 @@ class OlderPluginsTest {
     @ParameterizedTest
     @MethodSource("releases")
     void areInstalledAndServe(Path release) throws Exception {
-        Path store = release.resolve("my-objects.jar"); // Since 0.7.0.
         String storeSettings =
                 "  my-objects: {path: '%s'}\nremoteStorage: {store: my-objects}\n"
                         .formatted(Files.createDirectory(folder.resolve("bucket")));
         try (EmbeddedBroker broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
                         .bundles(Shipped.home().resolve("plugins"))
-                        .config(Files.exists(store) ? SETTINGS + storeSettings : SETTINGS)
+                        .config(SETTINGS + storeSettings)
                         .start()) {
-            for (String plugin : List.of("my-storage", "my-files", "my-lines", "my-keys")) {
+            for (String plugin :
+                    List.of("my-storage", "my-files", "my-lines", "my-keys", "my-objects")) {
                 install(broker, release.resolve(plugin + ".jar"));
             }
-            if (Files.exists(store)) {
-                install(broker, store);
-                Await.until(
-                        "a backup in the store",
-                        () -> Files.exists(folder.resolve("bucket/backups")));
-            }
+            Await.until(
+                    "a backup in the store", () -> Files.exists(folder.resolve("bucket/backups")));
             StoredTopic.check(broker, "my-storage");
-            carriesToAFile(broker, release);
-            speaksLines(broker, release);
+            carriesToAFile(broker);
+            speaksLines(broker);
             letsInByKey(broker);
+        }
+    }
+
+    @Test
+    void unloadablePluginsKeepTheirDataUntilTheyAreUpgraded() throws Exception {
+        Path release = releases().getLast();
+        List<String> ids = List.of("my-storage", "my-files", "my-keys");
+        Path bundles = Files.createDirectory(folder.resolve("plugins"));
+        try (var shipped =
+                Files.newDirectoryStream(
+                        Shipped.home().resolve("plugins"),
+                        "*-{segment,kafka,mqtt,builtin}-*.jar")) {
+            for (Path jar : shipped) {
+                Files.copy(jar, bundles.resolve(jar.getFileName()));
+            }
+        }
+        for (String id : ids) {
+            Files.copy(release.resolve(id + ".jar"), bundles.resolve(id + ".jar"));
+        }
+        var builder =
+                EmbeddedBroker.builder(folder.resolve("data")).bundles(bundles).config(SETTINGS);
+        try (EmbeddedBroker broker = builder.start()) {
+            StoredTopic.check(broker, "my-storage");
+            carriesToAFile(broker);
+        }
+        Path file = folder.resolve("kept.txt");
+        String carried = text(file);
+        for (String id : ids) {
+            requireRemovedSpi(bundles.resolve(id + ".jar"));
+        }
+
+        try (var log = new CapturedLog();
+                EmbeddedBroker broker = builder.start()) {
+            for (String id : ids) {
+                assertThat(broker.plugins().status(id).state()).isEqualTo(PluginState.FAILED);
+                assertThat(log.text()).containsPattern(id + ".*install a newer build");
+            }
+            assertThatThrownBy(() -> connect(broker, "secret"))
+                    .isInstanceOf(Mqtt3ConnAckException.class);
+            assertThatThrownBy(() -> connect(broker, "guessed"))
+                    .isInstanceOf(Mqtt3ConnAckException.class);
+
+            for (String id : ids) {
+                try (InputStream jar = Files.newInputStream(release.resolve(id + ".jar"))) {
+                    assertThat(broker.plugins().upgrade(broker.plugins().receive(jar)).state())
+                            .isEqualTo(PluginState.ACTIVE);
+                }
+            }
+
+            letsInByKey(broker);
+            StoredTopic.checkAgain(broker, "later");
+            Await.until("the next record in the file", () -> text(file).endsWith("later\n"));
+            assertThat(text(file)).isEqualTo(carried + "later\n");
+        }
+    }
+
+    /** Makes a plugin require a version of the SPI that the broker does not offer. */
+    private static void requireRemovedSpi(Path plugin) throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(plugin)) {
+            Path descriptor = jar.getPath("META-INF/mortise/plugin.json");
+            Files.writeString(
+                    descriptor,
+                    Files.readString(descriptor).replaceAll("\\[1\\.\\d+,2\\)", "[0.1,0.2)"));
         }
     }
 
@@ -94,7 +157,7 @@ class OlderPluginsTest {
         }
     }
 
-    private void carriesToAFile(EmbeddedBroker broker, Path release) {
+    private void carriesToAFile(EmbeddedBroker broker) {
         Path file = folder.resolve("kept.txt");
         String connector =
                 """
@@ -111,9 +174,7 @@ class OlderPluginsTest {
                         connector.getBytes(UTF_8));
         assertThat(broker.administration().handle(request).toCompletableFuture().join().status())
                 .isEqualTo(200);
-        // The sink of 0.3.0 writes topic, partition and offset too; later ones only the value.
-        String last = release.endsWith("0.3.0") ? "kept\t0\t99\t" : "\nrecord 99\n";
-        Await.until("the last record in the file", () -> text(file).contains(last));
+        Await.until("the last record in the file", () -> text(file).contains("\nrecord 99\n"));
     }
 
     private static String text(Path file) {
@@ -124,16 +185,11 @@ class OlderPluginsTest {
         }
     }
 
-    private static void speaksLines(EmbeddedBroker broker, Path release) throws IOException {
+    private static void speaksLines(EmbeddedBroker broker) throws IOException {
         try (var socket = new Socket("127.0.0.1", broker.port("my-lines"))) {
             socket.setSoTimeout(20_000);
             var answers = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-            // The sample has commands since 0.8.0.
-            List<String> lines =
-                    release.getFileName().toString().matches("0\\.[3-7]\\..*")
-                            ? List.of("room/kitchen 21.5")
-                            : List.of("LOGIN", "PUB room/kitchen 21.5");
-            for (String line : lines) {
+            for (String line : List.of("LOGIN", "PUB room/kitchen 21.5")) {
                 socket.getOutputStream().write((line + "\n").getBytes(UTF_8));
                 assertThat(answers.readLine()).isEqualTo("OK");
             }

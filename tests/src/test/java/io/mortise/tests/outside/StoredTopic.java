@@ -20,10 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A topic {@code kept} in a storage engine: Kafka's client gets back what it sent. */
 final class StoredTopic {
-    private static final int RECORDS = 100;
+    private static final List<String> VALUES =
+            IntStream.range(0, 100).mapToObj(it -> "record " + it).toList();
 
     private StoredTopic() {}
 
@@ -34,32 +37,41 @@ final class StoredTopic {
                 .create(new TopicSpec(TenantId.DEFAULT, "kept", 1, configs, false))
                 .toCompletableFuture()
                 .get();
-        String bootstrap = "127.0.0.1:" + broker.port("kafka");
-        List<String> sent = new ArrayList<>();
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap),
-                        new StringSerializer(),
-                        new StringSerializer())) {
-            for (int i = 0; i < RECORDS; i++) {
-                sent.add("record " + i);
-                producer.send(new ProducerRecord<>("kept", "record " + i)).get();
-            }
-        }
-        assertThat(read(bootstrap)).isEqualTo(sent);
+        send(broker, VALUES);
+        assertThat(read(broker, VALUES.size())).isEqualTo(VALUES);
     }
 
-    private static List<String> read(String bootstrap) {
+    /** Checks that the records are still there, and that a further one follows them. */
+    static void checkAgain(EmbeddedBroker broker, String further) throws Exception {
+        send(broker, List.of(further));
+        assertThat(read(broker, VALUES.size() + 1))
+                .containsExactlyElementsOf(
+                        Stream.concat(VALUES.stream(), Stream.of(further)).toList());
+    }
+
+    private static Map<String, Object> config(EmbeddedBroker broker) {
+        return Map.of("bootstrap.servers", "127.0.0.1:" + broker.port("kafka"));
+    }
+
+    private static void send(EmbeddedBroker broker, List<String> values) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(
+                        config(broker), new StringSerializer(), new StringSerializer())) {
+            for (String value : values) {
+                producer.send(new ProducerRecord<>("kept", value)).get();
+            }
+        }
+    }
+
+    private static List<String> read(EmbeddedBroker broker, int count) {
         var partition = new TopicPartition("kept", 0);
         try (var consumer =
                 new KafkaConsumer<>(
-                        Map.of("bootstrap.servers", bootstrap),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
+                        config(broker), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             List<String> values = new ArrayList<>();
-            while (values.size() < RECORDS) {
+            while (values.size() < count) {
                 for (ConsumerRecord<String, String> record :
                         consumer.poll(Duration.ofSeconds(10))) {
                     values.add(record.value());

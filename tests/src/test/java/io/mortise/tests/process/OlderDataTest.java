@@ -52,6 +52,11 @@ class OlderDataTest {
     private static final String BEFORE_0_5 = "0.4.0.zip";
     private static final Set<String> BEFORE_0_6 = Set.of("0.4.0.zip", "0.5.0.zip");
     private static final Set<String> BEFORE_0_7 = Set.of("0.4.0.zip", "0.5.0.zip", "0.6.0.zip");
+
+    /** The fixtures whose installed plugin was built against a version of the SPI before 1.0. */
+    private static final Set<String> WITH_UNLOADABLE_PLUGIN =
+            Set.of("0.6.0.zip", "0.7.0.zip", "0.8.0.zip", "0.9.0.zip");
+
     private static final String BEFORE_0_8 = "0.7.0.zip";
     private static final Set<String> BEFORE_0_9 = Set.of("0.7.0.zip", "0.8.0.zip");
 
@@ -124,6 +129,7 @@ class OlderDataTest {
             assertThat(notes)
                     .contains(
                             "CHANGELOG.md",
+                            ".jar cannot be loaded: my-files 1.0.0 needs io.mortise.spi.connector",
                             "User:* of tenant 'default' is denied 'factory/secret'",
                             "upgrading.md#all-brokers-in-090",
                             "#sql-in-090",
@@ -249,7 +255,7 @@ class OlderDataTest {
                     List.of(
                             new KeptBans(broker),
                             new KeptExclusiveSubscription(broker),
-                            new KeptPinnedPlugin(broker),
+                            new KeptPinnedPlugin(broker, !WITH_UNLOADABLE_PLUGIN.contains(release)),
                             new KeptMarkerCounts(broker),
                             new KeptBatchAttributes(broker),
                             new KeptTimeToLive(broker),

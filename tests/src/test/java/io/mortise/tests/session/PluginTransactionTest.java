@@ -42,12 +42,12 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
 import io.mortise.spi.security.Security.AuthenticationCallback;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.spi.testing.stubs.SecurityStub;
 import io.mortise.spi.transaction.Transaction;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -492,7 +492,7 @@ final class PluginTransactionTest {
     }
 
     /** Allows everything but the addresses that end in "secret". */
-    private static final class Rules implements Security {
+    private static final class Rules implements SecurityStub {
         @Override
         public void authenticate(
                 Credentials credentials, Executor executor, AuthenticationCallback callback) {

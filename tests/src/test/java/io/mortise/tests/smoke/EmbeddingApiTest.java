@@ -4,10 +4,6 @@ package io.mortise.tests.smoke;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.backup.BackupOrigin;
-import io.mortise.kernel.config.BrokerConfig;
-import io.mortise.kernel.config.MonitoringConfig;
-
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -39,7 +35,9 @@ final class EmbeddingApiTest {
     @Test
     void noListedMemberHasDisappeared() throws Exception {
         assertThat(listed())
-                .as("applications use these members: restore them, deprecated if superseded")
+                .as(
+                        "applications use these members: restore them, or describe the break in"
+                                + " CHANGELOG.md and delete their lines")
                 .isNotEmpty()
                 .isSubsetOf(members());
     }
@@ -51,32 +49,6 @@ final class EmbeddingApiTest {
         unlisted.removeIf(it -> PARTLY_API.contains(it.substring(0, it.indexOf(' '))));
 
         assertThat(String.join("\n", unlisted)).as("lines to add to embedding-api.txt").isEmpty();
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void supersededMembersBehaveLikeTheirSuccessors() throws Exception {
-        BrokerConfig defaults = BrokerConfig.defaults();
-        var old =
-                new BrokerConfig(
-                        defaults.nodeId(),
-                        defaults.eventLoops(),
-                        defaults.listeners(),
-                        defaults.topics(),
-                        defaults.logs(),
-                        defaults.plugins(),
-                        defaults.connectors(),
-                        new MonitoringConfig(defaults.monitoring().sysIntervalSeconds()),
-                        defaults.metadata(),
-                        defaults.anonymous(),
-                        defaults.anonymousWhere(),
-                        defaults.requireSignedPlugins(),
-                        defaults.stateIndex(),
-                        defaults.stateIndexWhere());
-
-        assertThat(old).isEqualTo(defaults);
-        assertThat(new io.mortise.kernel.backup.BackupAbout(1, 2, "cluster", "0.4.0"))
-                .isEqualTo(new BackupOrigin(1, 2, "cluster", "0.4.0"));
     }
 
     private static Set<String> listed() throws IOException {

@@ -127,7 +127,7 @@ public final class TenantContents {
         List<String> kinds = new ArrayList<>();
         Map<String, TenantRestrictions> reporting = protocols.with(TenantRestrictions.class);
         reporting.values().forEach(it -> kinds.addAll(it.restrictions(tenant)));
-        // A plugin of an earlier release stores settings, but does not report them.
+        // A protocol may store settings without reporting them.
         protocols.with(TenantSettings.class).keySet().stream()
                 .filter(it -> !reporting.containsKey(it))
                 .forEach(it -> kinds.add("any permissions and limits of the protocol " + it));

@@ -4,13 +4,13 @@ package io.mortise.kernel.backup;
 
 import java.nio.ByteBuffer;
 
-/** Identifies the origin of a backup. */
-@SuppressWarnings("deprecation") // Applications compiled against 0.4.0 use it as a BackupAbout.
-public final class BackupOrigin extends BackupAbout {
-    public BackupOrigin(long createdMillis, int nodeId, String clusterId, String version) {
-        super(createdMillis, nodeId, clusterId, version);
-    }
-
+/**
+ * Identifies the origin of a backup.
+ *
+ * @param createdMillis when the backup was started, in milliseconds since the Unix epoch
+ * @param version the Mortise version that created the backup
+ */
+public record BackupOrigin(long createdMillis, int nodeId, String clusterId, String version) {
     ByteBuffer encode() {
         byte[] cluster = BackupFormat.bytes(clusterId());
         byte[] made = BackupFormat.bytes(version());

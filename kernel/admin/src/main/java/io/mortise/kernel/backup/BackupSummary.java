@@ -21,38 +21,9 @@ public record BackupSummary(
         int logs,
         long batches,
         long batchBytes,
-        int highestEpoch)
-        implements LegacySummary {
+        int highestEpoch) {
     public BackupSummary {
         metadata = List.copyOf(metadata);
         files = List.copyOf(files);
-    }
-
-    /**
-     * The constructor of 0.4.0.
-     *
-     * @deprecated pass a {@link BackupOrigin}
-     */
-    @Deprecated(since = "0.5.0")
-    @SuppressWarnings("deprecation")
-    public BackupSummary(
-            BackupAbout about,
-            MetadataImage image,
-            List<byte[]> metadata,
-            List<String> files,
-            int logs,
-            long batches,
-            long batchBytes,
-            int highestEpoch) {
-        this(
-                new BackupOrigin(
-                        about.createdMillis(), about.nodeId(), about.clusterId(), about.version()),
-                image,
-                metadata,
-                files,
-                logs,
-                batches,
-                batchBytes,
-                highestEpoch);
     }
 }

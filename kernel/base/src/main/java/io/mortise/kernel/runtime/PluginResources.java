@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The listeners, consumers and other handles that one run of a plugin has open, so that the kernel
@@ -29,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PluginResources {
     /** The owner of handles that belong to no bundle. */
-    public static final PluginResources NONE = new PluginResources(null);
+    public static final PluginResources NONE = new PluginResources((ClassLoader) null);
 
     /** The result of {@link #track} for a handle without an owner. */
     public static final Registration UNTRACKED = () -> {};
@@ -41,7 +40,6 @@ public final class PluginResources {
 
     private final WeakReference<@Nullable ClassLoader> loader;
     private final Set<Handle> open = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean checksStorage;
 
     /** The owner of this run's handles without a callback. */
     private final PluginResources ofThreads;
@@ -53,15 +51,12 @@ public final class PluginResources {
 
     private PluginResources(@Nullable ClassLoader loader) {
         this.loader = new WeakReference<>(loader);
-        this.checksStorage = new AtomicBoolean();
-        this.ofThreads = new PluginResources(this.loader, checksStorage);
+        this.ofThreads = new PluginResources(this.loader);
         inheritable.add(ofThreads);
     }
 
-    private PluginResources(
-            WeakReference<@Nullable ClassLoader> loader, AtomicBoolean checksStorage) {
+    private PluginResources(WeakReference<@Nullable ClassLoader> loader) {
         this.loader = loader;
-        this.checksStorage = checksStorage;
         this.ofThreads = this;
     }
 
@@ -99,16 +94,6 @@ public final class PluginResources {
             }
         }
         return NONE;
-    }
-
-    /** Records that the run checks the quota of stored bytes itself. No effect on {@link #NONE}. */
-    public void noteStorageCheck() {
-        checksStorage.set(!loader.refersTo(null));
-    }
-
-    /** Returns true after {@link #noteStorageCheck}. */
-    public boolean checksStorage() {
-        return checksStorage.get();
     }
 
     /**

@@ -114,9 +114,9 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private volatile boolean serving;
 
     /** Opens the node. Does not wait for the cluster. */
-    BrokerNodeLifecycle(BrokerOptions options, ClusterConfig cluster, ConnectorsRole connectorsRole)
+    BrokerNodeLifecycle(BrokerOptions options, ClusterConfig cluster)
             throws IOException, InterruptedException {
-        this.connectorsRole = connectorsRole;
+        this.connectorsRole = cluster.connectors();
         BrokerConfig settings = options.config();
         Clock clock = options.clock();
 

@@ -180,7 +180,11 @@ record BrokerOptions(
         String below = root.relativize(keys).toString();
         return new BundleTrust(
                 new TrustedKeys(new DiskFileLayer(root), below, keys.toString()),
-                new OfferedBundles(bundles == null ? null : bundles.resolveSibling("connectors")),
+                offeredBundles(),
                 config.requireSignedPlugins());
+    }
+
+    OfferedBundles offeredBundles() {
+        return new OfferedBundles(bundles == null ? null : bundles.resolveSibling("connectors"));
     }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -189,7 +190,6 @@ public final class EmbeddedBroker implements AutoCloseable {
         private @Nullable Path keys;
         private @Nullable BrokerConfig config;
         private @Nullable ConfigDirectory conf;
-        private ConnectorsRole connectorsRole = ConnectorsRole.NONE;
         private @Nullable UsersFile users;
         private @Nullable Path bundles;
         private Predicate<String> classPathPlugins = id -> true;
@@ -207,16 +207,13 @@ public final class EmbeddedBroker implements AutoCloseable {
         /** Uses this configuration instead of the defaults. */
         public Builder config(BrokerConfig value) {
             config = value;
-            connectorsRole = ConnectorsRole.NONE;
             return this;
         }
 
         /** Like {@link #config(BrokerConfig)}, from the text of a mortise.yaml. */
         public Builder config(String yaml) {
             try {
-                config(BrokerConfigReader.read("mortise.yaml", yaml));
-                connectorsRole = ConnectorsRole.of(yaml);
-                return this;
+                return config(BrokerConfigReader.read("mortise.yaml", yaml));
             } catch (ConfigException wrong) {
                 throw new IllegalArgumentException(wrong.getMessage(), wrong);
             }
@@ -228,9 +225,7 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public Builder config(ConfigDirectory directory) throws ConfigException {
             conf = directory;
-            config(directory.config());
-            connectorsRole = ConnectorsRole.of(directory);
-            return this;
+            return config(directory.config());
         }
 
         /**
@@ -350,7 +345,9 @@ public final class EmbeddedBroker implements AutoCloseable {
                 throw options.invalidStateIndex(
                         "no storage plugin has an engine of that name that keeps ordered keys");
             }
-            return present.check(checked);
+            List<String> notes = new ArrayList<>(present.check(checked));
+            notes.addAll(present.unloadable(options.offeredBundles()));
+            return notes;
         }
 
         /**
@@ -366,8 +363,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             ClusterConfig cluster = options.config().cluster();
             if (cluster != null) {
                 return cluster.brokerNode()
-                        ? new EmbeddedBroker(
-                                new BrokerNodeLifecycle(options, cluster, connectorsRole))
+                        ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
                         : new EmbeddedBroker(new MemberSupervisor(options));
             }
             var lifecycle = SingleNodeLifecycle.start(options, _ -> {});
@@ -423,7 +419,8 @@ public final class EmbeddedBroker implements AutoCloseable {
             try {
                 BrokerConfig chosen = config == null ? BrokerConfig.defaults() : config;
                 Features.installed().requireFor(chosen);
-                if (connectorsRole != ConnectorsRole.NONE) {
+                ClusterConfig cluster = chosen.cluster();
+                if (cluster != null && cluster.connectors() != ConnectorsRole.NONE) {
                     Features.installed()
                             .require(Features.CONNECTORS, "this node has the role connectors");
                 }

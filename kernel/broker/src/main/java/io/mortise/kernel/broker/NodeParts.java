@@ -19,6 +19,7 @@ import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.LifecycleLimits;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.SystemExports;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.quota.TenantQuotas;
@@ -239,6 +240,13 @@ final class NodeParts {
     }
 
     static void registerAuthenticators(NodeCore node, BrokerSecurity security) {
+        security.refuseUnknownWhile(
+                () ->
+                        node.plugins().list().stream()
+                                .anyMatch(
+                                        it ->
+                                                it.kind() == PluginKind.AUTH
+                                                        && it.state() == PluginState.FAILED));
         node.plugins()
                 .register(
                         new AuthenticatorActivator(

@@ -4,9 +4,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.listener.PluginListeners;
 import io.mortise.kernel.plugin.PluginActivator;
-import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginScope;
-import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.protocol.Protocol;
@@ -71,21 +69,12 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
     @Override
     public ActivePlugin startBeside(
             PluginScope scope, P provider, @Nullable Predecessor predecessor) throws Exception {
-        if (ignoresCopyMarks(scope.descriptor())) {
-            new CopyFreeTopics(services.environment().metadata()).clear();
-        }
         PluginListeners opened =
                 ActiveProtocol.openListeners(
                         services.listeners(), scope, loops, services.broker(), predecessor);
         Protocol started = starter.start(provider, scope, opened);
         return new ActiveProtocol(
                 started, opened, services.running().add(scope.descriptor().id(), started));
-    }
-
-    /** Returns true for the AMQP plugin of a release before 0.10.0, which does not mark streams. */
-    private static boolean ignoresCopyMarks(PluginDescriptor plugin) {
-        return plugin.id().equals(CopyFreeTopics.OWNER)
-                && plugin.version().matches("0\\.[0-9]\\..*");
     }
 
     /** Calls the start method of one SPI interface with its context. */

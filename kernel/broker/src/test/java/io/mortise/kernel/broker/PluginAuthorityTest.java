@@ -57,28 +57,11 @@ class PluginAuthorityTest {
     }
 
     @Test
-    void aPluginThatWasCompiledBeforeItCouldAskGoesOn() throws IOException {
-        PluginStatus older =
-                broker.install(
-                        protocol(USES_ACCESS_CONTROL)
-                                .imports("io.mortise.spi.security;version=\"[0.3,0.4)\""));
-        assertThat(older.state()).isEqualTo(PluginState.ACTIVE);
-    }
+    void aPluginThatIsBoundToAnEarlierMinorVersionIsRefused() {
+        String wrapper = "io.mortise.spi.security;version=\"[1.0,1.1)\"";
 
-    @Test
-    void aPluginOfALaterMinorVersionMustAskToo() {
-        String later = "io.mortise.spi.security;version=\"[1.1,2)\"";
-        assertThatThrownBy(() -> broker.install(protocol(USES_ACCESS_CONTROL).imports(later)))
-                .hasMessageContaining("may not change users and rules");
-    }
-
-    @Test
-    void aPluginThatIsBoundToAnEarlierMinorVersionGoesOn() throws IOException {
-        String earlier = "io.mortise.spi.security;version=\"[1.0,1.1)\"";
-        PluginStatus status =
-                broker.install(
-                        protocol("io.mortise.spi.security.Operation.values();").imports(earlier));
-        assertThat(status.state()).isEqualTo(PluginState.ACTIVE);
+        assertThatThrownBy(() -> broker.install(protocol(USES_ACCESS_CONTROL).imports(wrapper)))
+                .hasMessageContaining("install a build of the plugin made for this broker");
     }
 
     private static TestBundle protocol(String start) {

@@ -15,12 +15,13 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.testing.stubs.FetchedBatchesStub;
+import io.mortise.spi.testing.stubs.PartitionStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -40,7 +41,7 @@ import java.util.function.BiConsumer;
  * that fails does what it does to a real one: completions fail in order, what was not durable is
  * cut, appends and reads are refused, the topic has no leader, and the next epoch begins later.
  */
-public final class MemoryPartition implements Partition {
+public final class MemoryPartition implements PartitionStub {
     private final Topic topic;
     private final int index;
     private final Scheduler scheduler;
@@ -479,7 +480,7 @@ public final class MemoryPartition implements Partition {
 
     private record Slice(
             long baseOffset, long nextOffset, int sizeInBytes, List<FetchedBatches.Part> parts)
-            implements FetchedBatches {
+            implements FetchedBatchesStub {
         @Override
         public void close() {}
     }

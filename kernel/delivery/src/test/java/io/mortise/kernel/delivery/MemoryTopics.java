@@ -18,6 +18,8 @@ import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.testing.stubs.TopicStub;
+import io.mortise.spi.testing.stubs.TopicsStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -37,7 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 
 /** Topics in memory, for one thread. */
-public final class MemoryTopics implements Topics, SessionStorage {
+public final class MemoryTopics implements TopicsStub, SessionStorage {
     private final Scheduler scheduler;
     private final Map<String, MemoryTopic> topics = new LinkedHashMap<>();
     private final List<Listening> listeners = new ArrayList<>();
@@ -54,7 +56,7 @@ public final class MemoryTopics implements Topics, SessionStorage {
     }
 
     /** One topic. */
-    public final class MemoryTopic implements Topic {
+    public final class MemoryTopic implements TopicStub {
         private final String name;
         private final TopicId id = new TopicId(new UUID(7, ++lastId));
         private final boolean internal;
@@ -130,13 +132,13 @@ public final class MemoryTopics implements Topics, SessionStorage {
                 Placement placement,
                 Runnable answered) {
             if (answerNanos == 0) {
-                return Topic.super.append(
+                return TopicStub.super.append(
                         index, batches, origin, level, executor, callback, placement, answered);
             }
             ByteBuf sent = Unpooled.copiedBuffer(batches);
             Runnable arrives =
                     () -> {
-                        Topic.super.append(
+                        TopicStub.super.append(
                                 index, sent, origin, level, executor, callback, placement,
                                 answered);
                         answered.run();

@@ -9,12 +9,12 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
+import io.mortise.spi.testing.stubs.SecurityStub;
 
 import java.util.concurrent.Executor;
 
 /** Lets everybody do everything. */
-public final class OpenSecurity implements Security {
+public final class OpenSecurity implements SecurityStub {
     @Override
     public void authenticate(
             Credentials credentials, Executor executor, AuthenticationCallback callback) {

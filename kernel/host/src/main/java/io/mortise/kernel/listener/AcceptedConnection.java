@@ -10,6 +10,7 @@ import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.TrafficMeter;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.ClientOrigin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -229,5 +230,10 @@ final class AcceptedConnection implements Connection {
         arrival.pending().done();
         channel.attr(KEY).set(null);
         claim.plugin().disown(channel);
+    }
+
+    @Override
+    public ClientOrigin origin() {
+        return new ClientOrigin(listener(), certificate());
     }
 }

@@ -91,7 +91,7 @@ final class Claim {
                     "the greeting of listener '%s' exceeds %d bytes"
                             .formatted(name, MAX_GREETING_BYTES));
         }
-        // MQTT plugins of earlier releases declare no subprotocols.
+        // MQTT's subprotocols are built in, because the HTTP listener also offers them.
         this.subprotocols =
                 request.spec().name().equals("mqtt")
                         ? WebSocketRequest.MQTT_SUBPROTOCOLS

@@ -103,10 +103,7 @@ public record BundleContents(
                                 + PluginDescriptor.PATH
                                 + "; add the descriptor and build it again");
             }
-            return new BundleContents(
-                    descriptor.with(Capability.impliedByLegacyImport(manifest)),
-                    manifest,
-                    services);
+            return new BundleContents(descriptor, manifest, services);
         }
     }
 

@@ -4,15 +4,11 @@ package io.mortise.kernel.plugin;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.URL;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 
 /**
  * A plugin on the flat class path, for embedded brokers and tests. It is never unloaded.
@@ -29,11 +25,7 @@ record ClassPathUnit(
             for (URL url : Collections.list(loader.getResources(PluginDescriptor.PATH))) {
                 try (InputStream in = url.openStream()) {
                     String root = root(url.toString());
-                    var descriptor =
-                            DescriptorParser.parse(root, in.readAllBytes())
-                                    .with(
-                                            Capability.impliedByLegacyImport(
-                                                    manifest(url.toString())));
+                    var descriptor = DescriptorParser.parse(root, in.readAllBytes());
                     units.add(new ClassPathUnit(descriptor, root, loader, inspection));
                 }
             }
@@ -70,23 +62,9 @@ record ClassPathUnit(
         return loader;
     }
 
-    /** Returns the manifest next to a descriptor, or empty attributes if there is none. */
-    private static Attributes manifest(String descriptor) {
-        try (InputStream in =
-                URI.create(base(descriptor) + JarFile.MANIFEST_NAME).toURL().openStream()) {
-            return new Manifest(in).getMainAttributes();
-        } catch (IOException none) {
-            return new Attributes();
-        }
-    }
-
-    private static String base(String descriptor) {
-        return descriptor.substring(0, descriptor.length() - PluginDescriptor.PATH.length());
-    }
-
     /** Converts {@code jar:file:/x.jar!/META-INF/...} to {@code file:/x.jar}. */
     private static String root(String url) {
-        String base = base(url);
+        String base = url.substring(0, url.length() - PluginDescriptor.PATH.length());
         return base.startsWith("jar:") && base.endsWith("!/")
                 ? base.substring("jar:".length(), base.length() - 2)
                 : base;

@@ -4,7 +4,6 @@ package io.mortise.kernel.plugin;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,15 +42,6 @@ public record PluginDescriptor(
         config = Map.copyOf(config);
         listeners = listeners == null ? null : List.copyOf(listeners);
         capabilities = Set.copyOf(capabilities);
-    }
-
-    /** Returns a copy with additional capabilities. */
-    PluginDescriptor with(Set<Capability> more) {
-        var all = new HashSet<>(capabilities);
-        all.addAll(more);
-        return new PluginDescriptor(
-                id, kind, version, spi, provides, config, licence, upgrade, exclusive, optional,
-                listeners, all);
     }
 
     /** Returns the plugin's id and version, formatted for messages. */

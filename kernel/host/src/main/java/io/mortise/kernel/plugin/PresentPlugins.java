@@ -13,12 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Finds the plugins in the bundle directories by reading their files, without a running broker. */
 public final class PresentPlugins {
     private final Map<String, PluginDescriptor> byId = new TreeMap<>();
+    private final Set<String> shippedIds;
+    private final List<BundleFile> installedFiles;
 
     /**
      * Scans the directories.
@@ -30,29 +33,56 @@ public final class PresentPlugins {
         if (shipped != null) {
             addAll(shipped);
         }
-        addAll(installed);
+        this.shippedIds = Set.copyOf(byId.keySet());
+        this.installedFiles = addAll(installed);
     }
 
-    private void addAll(Path directory) {
+    /** Adds the plugins of a directory, and returns their files. */
+    private List<BundleFile> addAll(Path directory) {
+        List<BundleFile> added = new ArrayList<>();
         try {
             DiskFileLayer files = DiskFileLayer.existing(directory);
             for (String name : files.list("")) {
-                if (name.endsWith(".jar")) {
-                    add(new BundleFile(files, files.root(), name));
+                var file = new BundleFile(files, files.root(), name);
+                if (name.endsWith(".jar") && add(file)) {
+                    added.add(file);
                 }
             }
         } catch (IOException absent) {
             // The directory is missing or unreadable, so it provides no plugins.
         }
+        return added;
     }
 
-    private void add(BundleFile file) {
+    private boolean add(BundleFile file) {
         try {
             PluginDescriptor descriptor = file.contents().descriptor();
             byId.put(descriptor.id(), descriptor);
+            return true;
         } catch (RefusedException noPlugin) {
-            // Skipped here. A starting broker logs the invalid file and continues.
+            return false; // A starting broker logs the invalid file and continues.
         }
+    }
+
+    /** Returns a message for each installed jar that this broker cannot load. */
+    public List<String> unloadable(OfferedBundles offered) {
+        List<String> messages = new ArrayList<>();
+        for (BundleFile file : installedFiles) {
+            String id = file.contents().descriptor().id();
+            try {
+                StandaloneBundle.verify(file);
+            } catch (RefusedException refused) {
+                String effect =
+                        shippedIds.contains(id) || offered.ids().contains(id)
+                                ? "Unless it is pinned or signed, this broker's own version runs"
+                                        + " instead"
+                                : "Its data is kept until you run 'mortise plugin upgrade FILE'";
+                messages.add(
+                        "data/plugins/%s cannot be loaded: %s. %s"
+                                .formatted(file.shortName(), refused.refusal().message(), effect));
+            }
+        }
+        return messages;
     }
 
     /**

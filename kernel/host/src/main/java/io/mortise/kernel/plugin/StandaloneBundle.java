@@ -16,6 +16,8 @@ import java.util.Objects;
  * JDBC drivers as in a broker. The test kits load providers from it.
  */
 public final class StandaloneBundle implements AutoCloseable {
+    private static final ClassLoader KERNEL = StandaloneBundle.class.getClassLoader();
+
     private final OsgiFramework framework;
     private final ClassLoader loader;
     private final String title;
@@ -39,16 +41,10 @@ public final class StandaloneBundle implements AutoCloseable {
         var file =
                 new BundleFile(
                         new DiskFileLayer(folder), folder, folder.relativize(absolute).toString());
-        ClassLoader kernel = StandaloneBundle.class.getClassLoader();
-        SystemExports exports = SystemExports.of(kernel);
-        List<String> faults =
-                new BundleVerification(new BundleInspection(exports), exports, kernel).faults(file);
-        if (!faults.isEmpty()) {
-            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
-        }
+        verify(file);
         var files = new DiskFileLayer(cache);
         files.createDirectories(OsgiFramework.DIRECTORY);
-        var framework = new OsgiFramework(files, exports);
+        var framework = new OsgiFramework(files, SystemExports.of(KERNEL));
         try {
             return new StandaloneBundle(
                     framework,
@@ -56,6 +52,16 @@ public final class StandaloneBundle implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             framework.close();
             throw failed;
+        }
+    }
+
+    /** Throws a {@link RefusedException} if a broker would not install the bundle. */
+    static void verify(BundleFile file) {
+        SystemExports exports = SystemExports.of(KERNEL);
+        List<String> faults =
+                new BundleVerification(new BundleInspection(exports), exports, KERNEL).faults(file);
+        if (!faults.isEmpty()) {
+            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
         }
     }
 

@@ -12,10 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,34 +44,14 @@ public final class SystemExports {
                     "io/netty/channel/unix/Socket",
                     "io/netty/channel/epoll/Epoll");
 
-    /**
-     * The last 0.x versions of the SPI packages that are now stable. They are exported in addition
-     * to the current versions, because plugins compiled against them import these versions. {@code
-     * OlderPluginsTest} runs such plugins.
-     */
-    private static final Map<String, Version> BEFORE_STABLE =
-            Map.ofEntries(
-                    Map.entry("io.mortise.spi", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.broker", new Version("0.2.11")),
-                    Map.entry("io.mortise.spi.connector", new Version("0.2.6")),
-                    Map.entry("io.mortise.spi.objects", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.plugin", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.protocol", new Version("0.1.10")),
-                    Map.entry("io.mortise.spi.queue", new Version("0.3.5")),
-                    Map.entry("io.mortise.spi.record", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.runtime", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.security", new Version("0.3.1")),
-                    Map.entry("io.mortise.spi.storage", new Version("0.1.0")),
-                    Map.entry("io.mortise.spi.transaction", new Version("0.1.0")));
-
-    private final Map<String, Set<Version>> offered;
+    private final Map<String, Version> offered;
     private final Set<String> platform = bootLayerPackages(_ -> true);
 
     /** Excludes the modules of an application that embeds the broker. */
     private final Set<String> jdk =
             bootLayerPackages(module -> module.startsWith("java.") || module.startsWith("jdk."));
 
-    private SystemExports(Map<String, Set<Version>> offered) {
+    private SystemExports(Map<String, Version> offered) {
         this.offered = offered;
     }
 
@@ -81,7 +59,7 @@ public final class SystemExports {
      * Reads the exports from the manifests of the jars in which {@code loader} finds the anchors.
      */
     public static SystemExports of(ClassLoader loader) {
-        var offered = new TreeMap<String, Set<Version>>();
+        var offered = new TreeMap<String, Version>();
         var seen = new HashSet<String>();
         for (String anchor : ANCHORS) {
             String file = anchor + ".class";
@@ -94,39 +72,14 @@ public final class SystemExports {
                 }
             }
         }
-        offered.forEach(
-                (name, versions) -> {
-                    if (BEFORE_STABLE.containsKey(name)) {
-                        addEarlierMinors(versions);
-                        versions.add(BEFORE_STABLE.get(name));
-                    }
-                });
         return new SystemExports(offered);
-    }
-
-    /**
-     * Adds all earlier minor versions. A plugin that implements a kernel-provided interface, for
-     * example to wrap it, imports only the minor version that it was compiled against. Later
-     * versions only add default methods, so the plugin still works.
-     */
-    private static void addEarlierMinors(Set<Version> versions) {
-        Version present = Collections.max(versions);
-        for (int minor = 0; minor < present.getMinor(); minor++) {
-            versions.add(new Version(present.getMajor(), minor, 0));
-        }
     }
 
     /** Returns the value for {@code org.osgi.framework.system.packages.extra}. */
     public String header() {
-        var header = new StringBuilder();
-        offered.forEach(
-                (name, versions) -> {
-                    for (Version version : versions) {
-                        header.append(header.isEmpty() ? "" : ",").append(name);
-                        header.append(";version=\"").append(version).append('"');
-                    }
-                });
-        return header.toString();
+        return offered.entrySet().stream()
+                .map(it -> it.getKey() + ";version=\"" + it.getValue() + '"')
+                .collect(joining(","));
     }
 
     /**
@@ -142,19 +95,18 @@ public final class SystemExports {
         return jdk.contains(name);
     }
 
-    /** Returns the highest exported version of a package, or null. */
+    /** Returns the exported version of a package, or null. */
     @Nullable Version version(String name) {
-        Set<Version> versions = offered.get(name);
-        return versions == null ? null : versions.stream().max(Version::compareTo).orElseThrow();
+        return offered.get(name);
     }
 
     /** Returns true if an import of the package with this version range can be satisfied. */
     boolean offers(String name, VersionRange range) {
-        Set<Version> versions = offered.get(name);
-        if (versions == null) {
+        Version version = offered.get(name);
+        if (version == null) {
             return platform.contains(name) && range.includes(Version.emptyVersion);
         }
-        return versions.stream().anyMatch(range::includes);
+        return range.includes(version);
     }
 
     /** Returns true if the package is exported in any version. */
@@ -162,15 +114,12 @@ public final class SystemExports {
         return name.startsWith("java.") || offered.containsKey(name) || platform.contains(name);
     }
 
-    private static void addExports(String root, Map<String, Set<Version>> offered) {
+    private static void addExports(String root, Map<String, Version> offered) {
         Map<String, Version> exports = manifestExports(root);
         if (exports.isEmpty() && root.startsWith("file:")) {
             exports = AnnotatedPackages.below(URI.create(root));
         }
-        exports.forEach(
-                (name, version) ->
-                        offered.computeIfAbsent(name, absent -> new LinkedHashSet<>())
-                                .add(version));
+        exports.forEach((name, version) -> offered.merge(name, version, SystemExports::later));
     }
 
     private static Map<String, Version> manifestExports(String root) {

@@ -37,7 +37,7 @@ public final class TestBundle {
     private String kind = "protocol";
     private String service = "io.mortise.spi.protocol.ProtocolProvider";
     private String spiPackage = "io.mortise.spi.protocol";
-    private String spiRange = "[0.1,0.2)";
+    private String spiRange = "[1.0,2)";
     private String provider = "";
     private String config = "{}";
     private String upgrade = "live";

@@ -8,6 +8,7 @@ import io.mortise.spi.Durability;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.testing.stubs.TopicStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A topic whose settings are controlled by the test. */
-final class FakeTopic implements GenerationalTopic {
+final class FakeTopic implements GenerationalTopic, TopicStub {
     private static final Map<String, String> DEFAULTS =
             Map.ofEntries(
                     Map.entry("storage.engine", "fake"),

@@ -58,128 +58,6 @@ public record BrokerConfig(
         plugins = Map.copyOf(plugins);
     }
 
-    /** Creates the configuration of a node without an object store. */
-    public BrokerConfig(
-            int nodeId,
-            int eventLoops,
-            Map<String, ListenerConfig> listeners,
-            TopicPolicy topics,
-            HeldMessagesConfig heldMessages,
-            LogsConfig logs,
-            Map<String, PluginSection> plugins,
-            ConnectorsConfig connectors,
-            MonitoringConfig monitoring,
-            MetadataConfig metadata,
-            boolean anonymous,
-            String anonymousWhere,
-            UsersFileMode usersFileMode,
-            boolean requireSignedPlugins,
-            String stateIndex,
-            String stateIndexWhere,
-            @Nullable ClusterConfig cluster,
-            ClientsConfig clients) {
-        this(
-                nodeId,
-                eventLoops,
-                listeners,
-                topics,
-                heldMessages,
-                logs,
-                plugins,
-                connectors,
-                monitoring,
-                metadata,
-                anonymous,
-                anonymousWhere,
-                usersFileMode,
-                requireSignedPlugins,
-                stateIndex,
-                stateIndexWhere,
-                cluster,
-                clients,
-                RemoteStorageConfig.NONE);
-    }
-
-    /** Creates the configuration of a node that belongs to no cluster. */
-    public BrokerConfig(
-            int nodeId,
-            int eventLoops,
-            Map<String, ListenerConfig> listeners,
-            TopicPolicy topics,
-            HeldMessagesConfig heldMessages,
-            LogsConfig logs,
-            Map<String, PluginSection> plugins,
-            ConnectorsConfig connectors,
-            MonitoringConfig monitoring,
-            MetadataConfig metadata,
-            boolean anonymous,
-            String anonymousWhere,
-            UsersFileMode usersFileMode,
-            boolean requireSignedPlugins,
-            String stateIndex,
-            String stateIndexWhere) {
-        this(
-                nodeId,
-                eventLoops,
-                listeners,
-                topics,
-                heldMessages,
-                logs,
-                plugins,
-                connectors,
-                monitoring,
-                metadata,
-                anonymous,
-                anonymousWhere,
-                usersFileMode,
-                requireSignedPlugins,
-                stateIndex,
-                stateIndexWhere,
-                null,
-                ClientsConfig.DEFAULT);
-    }
-
-    /**
-     * The constructor of 0.4.0, which uses the defaults of all later settings.
-     *
-     * @deprecated use a constructor with {@code heldMessages} and {@code usersFileMode}
-     */
-    @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester") // The defaults are not public.
-    public BrokerConfig(
-            int nodeId,
-            int eventLoops,
-            Map<String, ListenerConfig> listeners,
-            TopicPolicy topics,
-            LogsConfig logs,
-            Map<String, PluginSection> plugins,
-            ConnectorsConfig connectors,
-            MonitoringConfig monitoring,
-            MetadataConfig metadata,
-            boolean anonymous,
-            String anonymousWhere,
-            boolean requireSignedPlugins,
-            String stateIndex,
-            String stateIndexWhere) {
-        this(
-                nodeId,
-                eventLoops,
-                listeners,
-                topics,
-                HeldMessagesConfig.DEFAULT,
-                logs,
-                plugins,
-                connectors,
-                monitoring,
-                metadata,
-                anonymous,
-                anonymousWhere,
-                UsersFileMode.ADDITIVE,
-                requireSignedPlugins,
-                stateIndex,
-                stateIndexWhere);
-    }
-
     /** Returns the configuration that applies when there is no file. */
     public static BrokerConfig defaults() throws ConfigException {
         return BrokerConfigReader.read("mortise.yaml", "");
@@ -216,7 +94,8 @@ public record BrokerConfig(
                 stateIndex,
                 stateIndexWhere,
                 null,
-                clients);
+                clients,
+                RemoteStorageConfig.NONE);
     }
 
     /** Returns a plugin's settings, which are empty if it has none. */

@@ -85,7 +85,7 @@ public final class BrokerConfigReader {
         ClusterConfig cluster =
                 switch (roles) {
                     case ALL -> clusterReader.read(nodeId, carrier, listeners.values());
-                    case BROKER -> clusterReader.readBrokerNode();
+                    case BROKER -> clusterReader.readBrokerNode(connectorsRole(root));
                     case JOURNAL ->
                             clusterReader.readJournalNode(nodeId, carrier, listeners.values());
                 };
@@ -126,6 +126,14 @@ public final class BrokerConfigReader {
                 cluster,
                 clients,
                 remote);
+    }
+
+    private static ConnectorsRole connectorsRole(Section root) throws ConfigException {
+        List<String> roles = root.list("roles", ROLES);
+        if (!roles.contains("connectors")) {
+            return ConnectorsRole.NONE;
+        }
+        return roles.contains("broker") ? ConnectorsRole.SHARED : ConnectorsRole.DEDICATED;
     }
 
     private static Roles roles(Section root) throws ConfigException {

@@ -23,6 +23,7 @@ import java.util.List;
  * @param brokerTimeoutSeconds the silence after which a broker node loses its lease
  * @param brokerNode true if this node has only the role {@code broker}. {@code peers} are then the
  *     members of {@code cluster.meta}
+ * @param connectors {@link ConnectorsRole#NONE} unless this is a broker node with that role
  * @param journal null unless this node has only the role {@code journal}. {@code peers} are then
  *     the nodes of its group
  */
@@ -34,6 +35,7 @@ public record ClusterConfig(
         long copyBytesPerSecond,
         int brokerTimeoutSeconds,
         boolean brokerNode,
+        ConnectorsRole connectors,
         @Nullable Journal journal) {
     public static final int MAX_MEMBERS = 7;
 
@@ -50,26 +52,6 @@ public record ClusterConfig(
         peers = peers.stream().sorted(Comparator.comparingInt(Peer::id)).toList();
     }
 
-    /** Creates the configuration of a member or a broker node. */
-    public ClusterConfig(
-            List<Peer> peers,
-            @Nullable String key,
-            int electionTimeoutMillis,
-            long maxRaftLogBytes,
-            long copyBytesPerSecond,
-            int brokerTimeoutSeconds,
-            boolean brokerNode) {
-        this(
-                peers,
-                key,
-                electionTimeoutMillis,
-                maxRaftLogBytes,
-                copyBytesPerSecond,
-                brokerTimeoutSeconds,
-                brokerNode,
-                null);
-    }
-
     /** Creates the configuration of a member with the default lease of broker nodes. */
     public ClusterConfig(
             List<Peer> peers,
@@ -84,12 +66,15 @@ public record ClusterConfig(
                 maxRaftLogBytes,
                 copyBytesPerSecond,
                 BROKER_TIMEOUT_SECONDS,
-                false);
+                false,
+                ConnectorsRole.NONE,
+                null);
     }
 
     /** Returns the configuration of a broker node. */
-    public static ClusterConfig ofBrokerNode(List<Peer> members, @Nullable String key) {
-        return new ClusterConfig(members, key, 0, 0, 0, 0, true);
+    public static ClusterConfig ofBrokerNode(
+            List<Peer> members, @Nullable String key, ConnectorsRole connectors) {
+        return new ClusterConfig(members, key, 0, 0, 0, 0, true, connectors, null);
     }
 
     /** Formats an address as {@code host:port}, with an IPv6 address in brackets. */

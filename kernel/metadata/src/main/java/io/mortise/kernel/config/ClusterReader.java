@@ -128,15 +128,18 @@ final class ClusterReader {
                 section.integer(
                         "brokerTimeoutSeconds", ClusterConfig.BROKER_TIMEOUT_SECONDS, 2, 300),
                 false,
+                ConnectorsRole.NONE,
                 journal);
     }
 
-    /** Returns the settings of a node that has only the role {@code broker}. */
-    ClusterConfig readBrokerNode() throws ConfigException {
+    /**
+     * Returns the settings of a node that has only the roles {@code broker} and {@code connectors}.
+     */
+    ClusterConfig readBrokerNode(ConnectorsRole connectors) throws ConfigException {
         List<Peer> members = members("a broker node, in place of 'peers'");
         section.only("meta", "preview", "key");
         section.flag("preview", false); // As on a member.
-        return ClusterConfig.ofBrokerNode(members, key());
+        return ClusterConfig.ofBrokerNode(members, key(), connectors);
     }
 
     private @Nullable String key() throws ConfigException {

@@ -12,11 +12,6 @@ public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds
     private static final int SYS_INTERVAL_SECONDS = 10;
     private static final int OLD_TRANSACTION_SECONDS = 300;
 
-    /** Creates the settings with the default age for old transactions. */
-    public MonitoringConfig(int sysIntervalSeconds) {
-        this(sysIntervalSeconds, OLD_TRANSACTION_SECONDS);
-    }
-
     /** Returns true if the {@code $SYS} topics have another interval than the default. */
     boolean asksForSysTopics() {
         return sysIntervalSeconds != 0 && sysIntervalSeconds != SYS_INTERVAL_SECONDS;

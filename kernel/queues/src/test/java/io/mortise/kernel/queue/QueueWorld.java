@@ -32,11 +32,11 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.spi.testing.stubs.SecurityStub;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -340,7 +340,7 @@ final class QueueWorld {
         }
     }
 
-    private static final class Open implements Security {
+    private static final class Open implements SecurityStub {
         @Override
         public void authenticate(
                 Credentials credentials, Executor executor, AuthenticationCallback callback) {

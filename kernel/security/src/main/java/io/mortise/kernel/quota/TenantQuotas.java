@@ -159,8 +159,6 @@ public final class TenantQuotas implements Quotas, Registration {
         private volatile Registration tracking = PluginResources.UNTRACKED;
 
         /** Only saves lookups, so it needs no synchronization. */
-        private boolean hasCheckedStorage;
-
         Handle(TenantQuota tenant, boolean counted) {
             this.tenant = tenant;
             this.counted = counted;
@@ -178,10 +176,6 @@ public final class TenantQuotas implements Quotas, Registration {
 
         @Override
         public @Nullable Refusal checkStorage() {
-            if (!hasCheckedStorage) {
-                hasCheckedStorage = true;
-                PluginResources.ofCaller().noteStorageCheck();
-            }
             return TenantQuotas.this.checkStorage(tenant);
         }
 

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** The plugins' authenticators, in the order in which they are consulted. Thread-safe. */
@@ -23,6 +24,7 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
     private final List<ChainLink> links = new CopyOnWriteArrayList<>();
     private final Scheduler scheduler;
     private final Clock clock;
+    private volatile BooleanSupplier incomplete = () -> false;
 
     AuthenticatorChain(Scheduler scheduler, Clock clock) {
         this.scheduler = scheduler;
@@ -52,6 +54,15 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
 
     private synchronized void remove(ChainLink link) {
         links.remove(link);
+    }
+
+    void incompleteWhile(BooleanSupplier condition) {
+        incomplete = condition;
+    }
+
+    /** Returns true if an authenticator that should be in the chain has failed to start. */
+    boolean isIncomplete() {
+        return incomplete.getAsBoolean();
     }
 
     int size() {

@@ -170,6 +170,14 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         };
     }
 
+    /**
+     * Refuses unknown credentials, instead of treating them as anonymous, while an authenticator
+     * has failed.
+     */
+    public void refuseUnknownWhile(BooleanSupplier authenticatorFailed) {
+        chain.incompleteWhile(authenticatorFailed);
+    }
+
     /** Denies everyone the right to write to these topics and addresses, whatever the rules say. */
     public void denyWrites(Predicate<String> topics) {
         readOnlyTopics = topics;
@@ -448,11 +456,6 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     public boolean deniesCopiesIn(Principal user, String host, String topic) {
         Grants grants = grants(user);
         return !user.isBroker() && grants.rules.deniesCopiesIn(user, grants.groups, host, topic);
-    }
-
-    /** Returns the topics of exchanges that have no copies. */
-    public CopyFreeTopics copyFreeTopics() {
-        return copyFree;
     }
 
     /** Returns the tenants in which users who are not stored can log in. */

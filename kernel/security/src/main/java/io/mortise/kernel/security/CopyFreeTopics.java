@@ -3,16 +3,11 @@
 package io.mortise.kernel.security;
 
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metadata.Metadata.Change;
-import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
 import io.mortise.spi.TenantId;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The topics of AMQP's exchanges and streams that have never received a copy from another topic,
@@ -46,28 +41,6 @@ public final class CopyFreeTopics {
     static boolean isChangedBy(MetadataRecord record) {
         return (record instanceof DefinitionPut put && isMark(put.plugin(), put.name()))
                 || (record instanceof DefinitionRemoved it && isMark(it.plugin(), it.name()));
-    }
-
-    /**
-     * Removes all marks, and blocks until that is committed. Called before a release of the plugin
-     * starts that would ignore them.
-     */
-    public void clear() {
-        if (!removals(metadata.image()).isEmpty()) {
-            metadata.change(image -> Change.of(removals(image))).toCompletableFuture().join();
-        }
-    }
-
-    private static List<MetadataRecord> removals(MetadataImage image) {
-        List<MetadataRecord> records = new ArrayList<>();
-        image.definitions()
-                .forEach(
-                        (key, _) -> {
-                            if (isMark(key.plugin(), key.name())) {
-                                records.add(new DefinitionRemoved(OWNER, key.name()));
-                            }
-                        });
-        return records;
     }
 
     private static boolean isMark(String plugin, String name) {

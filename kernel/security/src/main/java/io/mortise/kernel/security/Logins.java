@@ -47,6 +47,10 @@ final class Logins {
             deny(
                     Reason.INTERNAL_ERROR,
                     "the credentials could not be verified; see the broker's log");
+    private static final Verdict INCOMPLETE =
+            deny(
+                    Reason.NOT_READY,
+                    "an authenticator has failed, so these credentials cannot be verified");
     private static final Verdict GONE = deny(Reason.NOT_READY, "the client has disconnected");
 
     /** Notified of each login that the chain accepts. */
@@ -374,7 +378,7 @@ final class Logins {
                 return continueChain();
             }
             boolean open = judgedBy.users().isEmpty() && judgedBy.rules().isEmpty();
-            return anonymous && open
+            return anonymous && open && !chain.isIncomplete()
                     ? Verdict.accept(Principal.ANONYMOUS)
                     : deny(
                             Reason.NOT_READY,
@@ -465,9 +469,10 @@ final class Logins {
          */
         private Verdict unknown() {
             String name = credentials.username();
-            return anonymous && (name == null || !isUser(judgedBy, name))
-                    ? Verdict.accept(Principal.ANONYMOUS)
-                    : deny(Reason.BAD_CREDENTIALS, "user name or password is wrong");
+            if (!anonymous || (name != null && isUser(judgedBy, name))) {
+                return deny(Reason.BAD_CREDENTIALS, "user name or password is wrong");
+            }
+            return chain.isIncomplete() ? INCOMPLETE : Verdict.accept(Principal.ANONYMOUS);
         }
 
         private void conclude(Verdict verdict) {

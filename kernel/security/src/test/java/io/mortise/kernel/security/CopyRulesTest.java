@@ -8,14 +8,12 @@ import io.mortise.kernel.metadata.PluginDefinitions;
 import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.Operation;
-import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Which denials keep a user from the topics in which AMQP stores copies. */
 final class CopyRulesTest extends SecurityFixture {
@@ -67,7 +65,7 @@ final class CopyRulesTest extends SecurityFixture {
     }
 
     @Test
-    void aTopicWithoutCopiesIsOpenUntilTheMarksAreCleared() {
+    void aTopicWithoutCopiesIsOpenUntilItsMarkIsRemoved() {
         rule(Effect.ALLOW, "User:*", PatternType.LITERAL, "*", Operation.ALL);
         rule(Effect.DENY, "User:ann", PatternType.LITERAL, "payroll", Operation.READ);
         done(
@@ -77,13 +75,9 @@ final class CopyRulesTest extends SecurityFixture {
         assertThat(may(ANN, Operation.READ, "amq.fanout/key")).isFalse();
         long version = security.version();
 
-        var cleared = CompletableFuture.runAsync(security.copyFreeTopics()::clear);
-        Await.until(
-                "the removal of the marks",
-                () -> {
-                    scheduler.runReady();
-                    return cleared.isDone();
-                });
+        done(
+                new PluginDefinitions(metadata, CopyFreeTopics.OWNER)
+                        .replace("copies/default/amq.direct", "none", null));
 
         assertThat(may(ANN, Operation.READ, "amq.direct/key")).isFalse();
         assertThat(security.version()).isGreaterThan(version);

@@ -4,7 +4,6 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Message;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -84,31 +82,6 @@ class StorageQuotaTest {
         assertThat(answers).containsExactly("ok", "ok");
         assertThat(subscriber.payloads())
                 .containsExactlyInAnyOrder("dead letter", "checked", "will");
-    }
-
-    @Test
-    void aBundleThatChecksTheQuotaItselfIsNotCheckedAgain() {
-        subscriber();
-        var loader = new ClassLoader(getClass().getClassLoader()) {};
-        PluginResources bundle = PluginResources.open(loader);
-        var callback =
-                (Runnable)
-                        Proxy.newProxyInstance(
-                                loader, new Class<?>[] {Runnable.class}, (_, _, _) -> null);
-        Publisher publisher =
-                world.registry
-                        .messages()
-                        .publisher(Principal.ANONYMOUS, "", world.loops.getFirst(), callback);
-        world.storageIsFull = true;
-
-        publisher.publish(World.message("t/a", "refused", 1), this::answer);
-        bundle.noteStorageCheck();
-        PluginResources.NONE.noteStorageCheck();
-        publisher(Principal.ANONYMOUS).publish(World.message("t/a", "of another", 1), this::answer);
-        publisher.publish(World.message("t/a", "checked", 1), this::answer);
-        world.run(100);
-
-        assertThat(answers).containsExactly(FULL, FULL, "ok");
     }
 
     @ParameterizedTest

@@ -32,18 +32,18 @@ import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
-import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.spi.testing.stubs.MemoryBudgetStub;
+import io.mortise.spi.testing.stubs.SecurityStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -417,7 +417,7 @@ final class World {
                 new AddressFilter(filter), qos, false, false, RetainHandling.SEND, 0);
     }
 
-    private final class Memory implements MemoryBudget {
+    private final class Memory implements MemoryBudgetStub {
         @Override
         public @Nullable Refusal admit(String what) {
             return memoryIsLow ? new Refusal(Reason.QUOTA_EXCEEDED, what) : null;
@@ -439,7 +439,7 @@ final class World {
         }
     }
 
-    private final class Rules implements Security {
+    private final class Rules implements SecurityStub {
         @Override
         public void authenticate(
                 Credentials credentials, Executor executor, AuthenticationCallback callback) {

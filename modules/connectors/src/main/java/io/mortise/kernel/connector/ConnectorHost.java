@@ -13,7 +13,6 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.FormatProvider;
-import io.mortise.spi.connector.SinkConnectorProvider;
 import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
@@ -91,13 +90,6 @@ public final class ConnectorHost implements AutoCloseable {
         plugins.put(pluginId, plugin);
         running.renew(namesOf(pluginId));
         return () -> unregister(pluginId, plugin);
-    }
-
-    /** Registers a started plugin that provides a sink through the SPI of 0.3. */
-    @SuppressWarnings("deprecation") // Plugins of earlier releases implement this interface.
-    public Registration register(
-            String pluginId, SinkConnectorProvider provider, PluginContext context) {
-        return register(pluginId, new LegacySinkAdapter(provider), context);
     }
 
     /** Stops a plugin's tasks, unless another version has replaced it and already owns them. */

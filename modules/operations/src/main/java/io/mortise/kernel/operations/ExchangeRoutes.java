@@ -70,7 +70,7 @@ final class ExchangeRoutes {
         Collection<ExchangePublisher> running = protocols.with(ExchangePublisher.class).values();
         if (running.isEmpty()) {
             throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE, "this needs the plugin protocol-amqp, 0.8.0 or later");
+                    Reason.UNKNOWN_RESOURCE, "the plugin protocol-amqp does not run");
         }
         boolean routed =
                 running.iterator()

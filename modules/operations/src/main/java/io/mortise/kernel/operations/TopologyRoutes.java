@@ -11,7 +11,6 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.Validation;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolTopology;
 import io.mortise.spi.protocol.ProtocolTopology.Actor;
 import io.mortise.spi.protocol.ProtocolTopology.Check;
@@ -64,10 +63,7 @@ final class TopologyRoutes {
             return running.iterator().next();
         }
         throw new RefusedException(
-                Reason.UNKNOWN_RESOURCE,
-                protocols.with(Protocol.class).containsKey("amqp")
-                        ? "the plugin protocol-amqp is of a release before 0.7.0; upgrade it"
-                        : "the plugin protocol-amqp does not run");
+                Reason.UNKNOWN_RESOURCE, "the plugin protocol-amqp does not run");
     }
 
     private Object list(AdminCall call) {

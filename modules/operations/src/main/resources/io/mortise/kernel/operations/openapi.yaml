@@ -1065,7 +1065,7 @@ paths:
       summary: List durable AMQP objects of one kind, with typed arguments
       description: >-
         Omits built-in, transient, exclusive, auto-delete and server-named objects, their bindings, and what the caller may not `describe`.
-        Policies need `describe` on the cluster resource `broker`. All routes below `/topology` answer 404 unless protocol-amqp 0.7.0 or later runs.
+        Policies need `describe` on the cluster resource `broker`. All routes below `/topology` answer 404 unless protocol-amqp runs.
       parameters:
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}

@@ -190,12 +190,7 @@ public final class RemoteAccess implements RemoteLogs {
     }
 
     ObjectInspector inspector() throws IOException {
-        ObjectInspector inspector = tier().inspector();
-        if (inspector == null) {
-            throw new IOException(
-                    "the installed plugin 'storage-tiered' is of an earlier release; upgrade it");
-        }
-        return inspector;
+        return tier().inspector();
     }
 
     @Override

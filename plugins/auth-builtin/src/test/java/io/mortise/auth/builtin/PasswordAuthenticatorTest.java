@@ -15,6 +15,7 @@ import io.mortise.spi.security.ScramKeys;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
+import io.mortise.spi.testing.stubs.UserStoreStub;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -225,7 +226,7 @@ class PasswordAuthenticatorTest {
     }
 
     /** Users of one test. */
-    private static final class MapUserStore implements UserStore {
+    private static final class MapUserStore implements UserStoreStub {
         private final Map<String, StoredUser> users = new HashMap<>();
 
         @Override

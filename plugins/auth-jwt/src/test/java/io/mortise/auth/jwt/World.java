@@ -94,4 +94,9 @@ final class World implements AuthenticatorContext {
     public UserStore users() {
         return users;
     }
+
+    @Override
+    public boolean anonymous() {
+        return false;
+    }
 }

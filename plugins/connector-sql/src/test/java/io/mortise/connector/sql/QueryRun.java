@@ -14,10 +14,11 @@ import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
-import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.FakeClock;
+import io.mortise.spi.testing.stubs.OutputStub;
+import io.mortise.spi.testing.stubs.TaskContextStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Runs a query's task with a fake clock, and commits its output in memory. */
-final class QueryRun implements TaskContext, Output {
+final class QueryRun implements TaskContextStub, OutputStub {
     private final FakeClock clock = new FakeClock();
     private final Settings settings;
     private final SinkTask task;

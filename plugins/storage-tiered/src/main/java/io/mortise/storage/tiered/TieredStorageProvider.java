@@ -51,11 +51,6 @@ public final class TieredStorageProvider implements TierProvider {
             Registration shrinking)
             implements Tier {
         @Override
-        public RemoteLog log(String prefix, Manifest manifest) {
-            return log(prefix, manifest, 0, 0);
-        }
-
-        @Override
         public RemoteLog log(String prefix, Manifest manifest, long start, long version) {
             return new ObjectLog(prefix, manifest, start, version, files, blocks);
         }

@@ -13,6 +13,7 @@ import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.testing.stubs.OutputStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -225,7 +226,7 @@ public final class ProcessorHarness extends TaskHarness {
         }
     }
 
-    private final class MemoryOutput implements Output {
+    private final class MemoryOutput implements OutputStub {
         private final List<SourceRecord> emitted = new ArrayList<>();
         private final List<String> increments = new ArrayList<>();
         private Map<String, String> nextState = new HashMap<>();

@@ -13,6 +13,7 @@ import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.testing.TestPluginContext;
 import io.mortise.spi.testing.ThreadScheduler;
+import io.mortise.spi.testing.stubs.TaskContextStub;
 
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -197,7 +198,7 @@ abstract class TaskHarness implements AutoCloseable {
         loader.close();
     }
 
-    private final class Context implements TaskContext {
+    private final class Context implements TaskContextStub {
         private final long epoch;
 
         Context(long epoch) {

@@ -40,4 +40,9 @@ public record TestAuthenticatorContext(
     public String pluginId() {
         return "auth-under-test";
     }
+
+    @Override
+    public boolean anonymous() {
+        return false;
+    }
 }

@@ -42,11 +42,6 @@ public final class ClientPublisher implements PublishingClient {
             return false;
         }
 
-        /** Returns true if the protocol has transactions, but cannot call {@link #admitDelayed}. */
-        default boolean predatesDelayAdmission() {
-            return false;
-        }
-
         /** Returns false if {@link #id} is only a placeholder. */
         default boolean hasClientId() {
             return true;
@@ -144,7 +139,7 @@ public final class ClientPublisher implements PublishingClient {
 
     @Override
     public boolean isDelayAdmitted() {
-        return delayAdmissions > 0 || client.predatesDelayAdmission();
+        return delayAdmissions > 0;
     }
 
     private PublishingClient withoutRules() {

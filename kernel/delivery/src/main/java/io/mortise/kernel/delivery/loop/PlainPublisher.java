@@ -32,7 +32,6 @@ final class PlainPublisher
     private final String host;
     private final Runnable publishable;
     private final ClientPublisher publisher;
-    private final PluginResources owner;
     private Registration tracking = PluginResources.UNTRACKED;
     private boolean skipsStorageCheck;
     private boolean closed;
@@ -50,8 +49,7 @@ final class PlainPublisher
         this.host = host;
         this.publishable = publishable;
         this.publisher = new ClientPublisher(context, this);
-        this.owner = PluginResources.of(publishable);
-        this.tracking = owner.track(loop, this::close);
+        this.tracking = PluginResources.of(publishable).track(loop, this::close);
     }
 
     @Override
@@ -119,16 +117,9 @@ final class PlainPublisher
         skipsStorageCheck = true;
     }
 
-    /** A bundle that was compiled before {@link #skipStorageCheck} existed cannot call it. */
     @Override
     public boolean checksStorage() {
-        return skipsStorageCheck || owner.checksStorage();
-    }
-
-    /** A refusal during a commit would make such a bundle lose the messages that it consumed. */
-    @Override
-    public boolean predatesDelayAdmission() {
-        return !skipsStorageCheck && owner.checksStorage();
+        return skipsStorageCheck;
     }
 
     @Override

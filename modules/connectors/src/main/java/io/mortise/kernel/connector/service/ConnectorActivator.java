@@ -10,74 +10,40 @@ import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.runtime.PluginUse;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.ConnectorProvider;
-import io.mortise.spi.connector.SinkConnectorProvider;
 import io.mortise.spi.plugin.PluginContext;
 
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Registers connector plugins with the connector runtime when they start.
- *
- * @param <P> the provider's SPI interface
- */
-final class ConnectorActivator<P> implements PluginActivator<P> {
-    private final Class<P> service;
-    private final Offering<P> offering;
+/** Registers connector plugins with the connector runtime when they start. */
+final class ConnectorActivator implements PluginActivator<ConnectorProvider> {
     private final PluginEnvironment environment;
     private final ConnectorHost connectors;
-
-    private ConnectorActivator(
-            Class<P> service,
-            Offering<P> offering,
-            PluginEnvironment environment,
-            ConnectorHost connectors) {
-        this.service = service;
-        this.offering = offering;
-        this.environment = environment;
-        this.connectors = connectors;
-    }
+    private final Path data;
 
     /**
-     * Returns the activator for connector providers.
+     * Creates the activator.
      *
      * @param data the data directory, below which each plugin has a directory of its own
      */
-    static ConnectorActivator<ConnectorProvider> connectors(
-            PluginEnvironment environment, ConnectorHost connectors, Path data) {
-        return new ConnectorActivator<>(
-                ConnectorProvider.class,
-                (pluginId, provider, context) -> {
-                    Registration started = provider.start(context, data.resolve(pluginId));
-                    Registration offered = connectors.register(pluginId, provider, context);
-                    return () -> {
-                        offered.close();
-                        started.close();
-                    };
-                },
-                environment,
-                connectors);
-    }
-
-    /** Returns the activator for sink plugins that were written against the SPI of 0.3. */
-    @SuppressWarnings("deprecation") // Plugins of earlier releases implement this interface.
-    static ConnectorActivator<SinkConnectorProvider> earlierSinks(
-            PluginEnvironment environment, ConnectorHost connectors) {
-        return new ConnectorActivator<>(
-                SinkConnectorProvider.class, connectors::register, environment, connectors);
+    ConnectorActivator(PluginEnvironment environment, ConnectorHost connectors, Path data) {
+        this.environment = environment;
+        this.connectors = connectors;
+        this.data = data;
     }
 
     @Override
-    public Class<P> service() {
-        return service;
+    public Class<ConnectorProvider> service() {
+        return ConnectorProvider.class;
     }
 
     @Override
-    public ActivePlugin start(PluginScope scope, P provider) throws Exception {
-        PluginUse use = connectors.watch(scope.descriptor().id());
-        Registration registered =
-                offering.register(
-                        scope.descriptor().id(), provider, new HostedContext(scope, environment));
+    public ActivePlugin start(PluginScope scope, ConnectorProvider provider) throws Exception {
+        String pluginId = scope.descriptor().id();
+        PluginUse use = connectors.watch(pluginId);
+        PluginContext context = new HostedContext(scope, environment);
+        Registration started = provider.start(context, data.resolve(pluginId));
+        Registration registered = connectors.register(pluginId, provider, context);
         return new ActivePlugin() {
             @Override
             public PluginUse usage() {
@@ -87,6 +53,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
             @Override
             public void stop(long drainNanos) {
                 registered.close();
+                started.close();
             }
         };
     }
@@ -102,10 +69,5 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
         return connectors.namesOf(pluginId).stream()
                 .map(name -> "connector '" + name + "'")
                 .toList();
-    }
-
-    /** Registers a provider with the runtime. */
-    private interface Offering<P> {
-        Registration register(String pluginId, P provider, PluginContext context) throws Exception;
     }
 }

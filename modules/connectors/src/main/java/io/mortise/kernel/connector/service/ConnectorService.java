@@ -191,9 +191,7 @@ public final class ConnectorService implements NodeService {
 
     private static void registerActivators(NodeCore core, ConnectorHost host) {
         PluginEnvironment environment = core.environment();
-        core.plugins()
-                .register(ConnectorActivator.connectors(environment, host, core.files().root()));
-        core.plugins().register(ConnectorActivator.earlierSinks(environment, host));
+        core.plugins().register(new ConnectorActivator(environment, host, core.files().root()));
         core.plugins().register(new FormatActivator(host));
     }
 

@@ -107,9 +107,6 @@ public final class ConnectorSettings {
                             .orElse("0")
                             .in(WORK));
 
-    /** A wildcard that accepts any setting unchanged. */
-    private static final Setting ANYTHING = Setting.text("*", "");
-
     private static final String PLACEHOLDER =
             "looks like a placeholder, and would become the secret itself. Write a reference such"
                     + " as ${env:NAME} or ${file:NAME}";
@@ -129,12 +126,6 @@ public final class ConnectorSettings {
     public ConnectorSettings(SecretReferences secrets) {
         this.secrets = secrets;
     }
-
-    /**
-     * Marks a connector that receives its settings as written, without defaults, and validates them
-     * itself.
-     */
-    public interface AsWritten {}
 
     /**
      * The result of validating a definition's settings.
@@ -185,18 +176,12 @@ public final class ConnectorSettings {
      * validates them together. Blocks.
      */
     public Checked check(Connector connector, Map<String, String> given) {
-        boolean asWritten = connector instanceof AsWritten;
         SecretReferences.Resolved resolved = secrets.resolve(given);
         List<Setting> known = of(connector);
         var names = new SettingNames(withFormatSecrets(known));
         Redaction redaction = redaction(names, resolved);
-        List<Setting> checked = known;
-        if (asWritten) {
-            checked = new ArrayList<>(ofBroker(connector));
-            checked.add(ANYTHING);
-        }
         SettingsCheck.Result result =
-                SettingsCheck.check(checked, resolved.values(), resolved.concealed());
+                SettingsCheck.check(known, resolved.values(), resolved.concealed());
         SettingNames common = new SettingNames(ofBroker(connector));
         SettingNames own = new SettingNames(connector.settings());
         Map<String, String> forBroker = new HashMap<>(result.settings().all());
@@ -205,8 +190,7 @@ public final class ConnectorSettings {
                 ofBroker(connector)) { // The connector may declare the setting without a default.
             forBroker.computeIfAbsent(setting.name(), _ -> setting.defaultValue());
         }
-        Map<String, String> forConnector =
-                new HashMap<>(asWritten ? resolved.values() : result.settings().all());
+        Map<String, String> forConnector = new HashMap<>(result.settings().all());
         forConnector
                 .keySet()
                 .removeIf(

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.runtime.MemoryBudget;
-import io.mortise.spi.runtime.StorageFile;
+import io.mortise.spi.testing.stubs.FetchedBatchesStub;
+import io.mortise.spi.testing.stubs.StorageFileStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -89,7 +90,7 @@ class ResponseFrameTest {
         return batches;
     }
 
-    private static final class Lent implements FetchedBatches {
+    private static final class Lent implements FetchedBatchesStub {
         private final Part part;
         private int closed;
 
@@ -195,7 +196,7 @@ class ResponseFrameTest {
     }
 
     /** A file that is only read. */
-    private record ChannelFile(FileChannel channel) implements StorageFile {
+    private record ChannelFile(FileChannel channel) implements StorageFileStub {
         @Override
         public String path() {
             return "log";

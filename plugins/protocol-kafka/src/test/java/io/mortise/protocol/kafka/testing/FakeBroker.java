@@ -10,11 +10,9 @@ import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.plugin.PluginConfig;
-import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
-import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -22,6 +20,9 @@ import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.testing.MemoryAccessControl;
 import io.mortise.spi.testing.MemoryDefinitions;
 import io.mortise.spi.testing.TestMetrics;
+import io.mortise.spi.testing.stubs.BrokerStub;
+import io.mortise.spi.testing.stubs.ConnectionStub;
+import io.mortise.spi.testing.stubs.ProtocolContextStub;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -47,7 +48,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /** The plugin on a real socket, over topics in memory. */
-public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable {
+public final class FakeBroker implements BrokerStub, ProtocolContextStub, AutoCloseable {
     private final FakeTopics topics = new FakeTopics();
     private final Definitions definitions = new MemoryDefinitions();
     private final FakeSecurity security = new FakeSecurity();
@@ -186,7 +187,7 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
         return () -> server.close().syncUninterruptibly();
     }
 
-    private final class Accepted implements Connection {
+    private final class Accepted implements ConnectionStub {
         private final Channel channel;
 
         Accepted(Channel channel) {

@@ -9,10 +9,11 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.testing.stubs.FetchedBatchesStub;
+import io.mortise.spi.testing.stubs.PartitionStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -27,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
 /** A log in memory: visible as soon as sequenced. */
-public final class FakePartition implements Partition {
+public final class FakePartition implements PartitionStub {
     private record Watch(Executor executor, AdvanceListener listener) {}
 
     private final Topic topic;
@@ -215,7 +216,7 @@ public final class FakePartition implements Partition {
 
     private record FakeFetched(
             long baseOffset, long nextOffset, int sizeInBytes, List<FetchedBatches.Part> parts)
-            implements FetchedBatches {
+            implements FetchedBatchesStub {
         @Override
         public void close() {
             for (Part part : parts) {

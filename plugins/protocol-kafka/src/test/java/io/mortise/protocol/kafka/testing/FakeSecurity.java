@@ -12,7 +12,7 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
+import io.mortise.spi.testing.stubs.SecurityStub;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Without users everybody may come in; what was denied is denied to all. */
-public final class FakeSecurity implements Security {
+public final class FakeSecurity implements SecurityStub {
     private final Map<String, String> passwords = new ConcurrentHashMap<>();
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private final List<RevocationListener> listeners = new CopyOnWriteArrayList<>();

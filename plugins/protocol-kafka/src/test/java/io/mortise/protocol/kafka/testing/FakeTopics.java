@@ -13,7 +13,8 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
+import io.mortise.spi.testing.stubs.TopicStub;
+import io.mortise.spi.testing.stubs.TopicsStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -32,7 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
 /** Topics in memory. */
-public final class FakeTopics implements Topics {
+public final class FakeTopics implements TopicsStub {
     private static final int DEFAULT_PARTITIONS = 2;
     private static final String MAX = Long.toString(Long.MAX_VALUE);
     private static final List<ConfigKey> KEYS =
@@ -178,7 +179,7 @@ public final class FakeTopics implements Topics {
         return () -> watches.remove(watch);
     }
 
-    private static final class FakeTopic implements Topic {
+    private static final class FakeTopic implements TopicStub {
         private final TopicId id = new TopicId(UUID.randomUUID());
         private final String name;
         private final boolean internal;
@@ -241,13 +242,13 @@ public final class FakeTopics implements Topics {
                 Placement placement,
                 Runnable answered) {
             if (!partitions.get(index).answersLate()) {
-                return Topic.super.append(
+                return TopicStub.super.append(
                         index, batches, origin, level, executor, callback, placement, answered);
             }
             ByteBuf sent = Unpooled.copiedBuffer(batches);
             executor.execute(
                     () -> {
-                        Topic.super.append(
+                        TopicStub.super.append(
                                 index, sent, origin, level, executor, callback, placement,
                                 answered);
                         answered.run();

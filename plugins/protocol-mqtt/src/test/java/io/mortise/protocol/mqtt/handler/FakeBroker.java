@@ -5,7 +5,8 @@ package io.mortise.protocol.mqtt.handler;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
-import io.mortise.spi.broker.Broker;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
@@ -17,6 +18,9 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.testing.stubs.BrokerStub;
+import io.mortise.spi.testing.stubs.MemoryBudgetStub;
+import io.mortise.spi.testing.stubs.SecurityStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +28,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** A broker whose answers a test gives: holds what it is asked until it is told to go on. */
-final class FakeBroker implements Broker, Security, Sessions, MemoryBudget {
+final class FakeBroker implements BrokerStub, SecurityStub, Sessions, MemoryBudgetStub {
     final List<Credentials> credentials = new ArrayList<>();
     final List<SessionRequest> requests = new ArrayList<>();
     final List<FakeSession> sessions = new ArrayList<>();
@@ -180,5 +185,19 @@ final class FakeBroker implements Broker, Security, Sessions, MemoryBudget {
     public Registration chargeResponse(long bytes) {
         responseRoom -= bytes;
         return () -> responseRoom += bytes;
+    }
+
+    @Override
+    public void open(
+            SessionRequest request,
+            BooleanSupplier gone,
+            Receiver receiver,
+            OpenCallback callback) {
+        open(request, receiver, callback);
+    }
+
+    @Override
+    public boolean hasSubscribers(TenantId tenant, Address address) {
+        return true;
     }
 }

@@ -5,6 +5,7 @@ package io.mortise.protocol.mqtt.handler;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.testing.stubs.StoredMessageStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCounted;
@@ -15,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A message for a client, plain unless a test changes it. */
-final class FakeDelivery implements Delivery {
+final class FakeDelivery implements Delivery, StoredMessageStub {
     String address = "factory/line1/temp";
     ByteBuf payload = Unpooled.copiedBuffer("21.5", StandardCharsets.UTF_8);
     List<Header> headers = List.of();

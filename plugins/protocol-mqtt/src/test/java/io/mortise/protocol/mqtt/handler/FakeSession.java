@@ -2,13 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.handler;
 
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Session;
+import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.broker.Subscription;
+import io.mortise.spi.broker.Unsubscription;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
@@ -166,5 +171,28 @@ final class FakeSession implements Session {
     @Override
     public void close(End end) {
         ends.add(end);
+    }
+
+    @Override
+    public void useStrategies(ShareStrategies strategies) {}
+
+    @Override
+    public void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
+        unsubscribe(requests.stream().map(Unsubscription::filter).toList(), callback);
+    }
+
+    @Override
+    public DeliveryStage stage(int deliveryId) {
+        return DeliveryStage.UNKNOWN;
+    }
+
+    @Override
+    public void afterDeliveries(Runnable task) {
+        unsubscribe(List.of(), (_, _) -> task.run());
+    }
+
+    @Override
+    public void rebind(Receiver receiver) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this session cannot change its receiver");
     }
 }

@@ -20,8 +20,8 @@ import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.protocol.ClientSupervision;
-import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.testing.TestMetrics;
+import io.mortise.spi.testing.stubs.ConnectionStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -173,7 +173,7 @@ final class TestClient implements AutoCloseable {
         assertThat(loop.connections()).isZero();
     }
 
-    private final class Accepted implements Connection {
+    private final class Accepted implements ConnectionStub {
         @Override
         public Channel channel() {
             return channel;

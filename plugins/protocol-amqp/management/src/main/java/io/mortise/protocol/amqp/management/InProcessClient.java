@@ -23,14 +23,14 @@ import io.mortise.protocol.amqp.codec.method.ConnectionTuneOk;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.handler.AmqpChannelHandler;
 import io.mortise.protocol.amqp.handler.LoopHandlers;
+import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.AmqpSettings;
 import io.mortise.spi.Registration;
-import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 
@@ -89,7 +89,7 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
     /**
      * Connects and opens a channel.
      *
-     * @param handlers dedicated handlers that already know the user, so no password is sent
+     * @param principal the authenticated user, in the tenant of the virtual host to open
      * @throws AmqpException if the connection is refused
      */
     static InProcessClient connect(
@@ -98,7 +98,7 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
             AmqpSettings settings,
             InetSocketAddress remote,
             String user,
-            String virtualHost) {
+            Principal principal) {
         EventLoop loop = handlers.loop().executor();
         InProcessClient client = new InProcessClient(loop, scheduler, settings);
         ByteBuf out = Unpooled.buffer().writeBytes(HEADER);
@@ -107,12 +107,13 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
         LongString login = LongString.of("\0" + user + "\0");
         Frames.writeMethod(0, new ConnectionStartOk(about, "PLAIN", login, "en_US"), out);
         Frames.writeMethod(0, new ConnectionTuneOk(1, client.maxFrameBytes, 0), out);
-        Frames.writeMethod(0, new ConnectionOpen(virtualHost, "", false), out);
+        Frames.writeMethod(
+                0, new ConnectionOpen(VirtualHosts.name(principal.tenant()), "", false), out);
         Frames.writeMethod(CHANNEL, new ChannelOpen(""), out);
         CompletableFuture<Reply> opened = new CompletableFuture<>();
         loop.execute(
                 () -> {
-                    client.open(handlers, remote);
+                    client.open(handlers, remote, principal);
                     client.send(out, opened);
                 });
         try {
@@ -198,7 +199,7 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
 
     // On the loop
 
-    private void open(LoopHandlers handlers, InetSocketAddress remote) {
+    private void open(LoopHandlers handlers, InetSocketAddress remote, Principal principal) {
         EmbeddedChannel channel =
                 new EmbeddedChannel() {
                     @Override
@@ -207,7 +208,10 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
                     }
                 };
         wire = channel;
-        channel.pipeline().addLast(new AmqpChannelHandler(handlers, new Inner(channel, remote)));
+        channel.pipeline()
+                .addLast(
+                        new AmqpChannelHandler(
+                                handlers, new InProcessConnection(channel, remote, principal)));
     }
 
     private void send(ByteBuf out, @Nullable CompletableFuture<Reply> answer) {
@@ -306,24 +310,6 @@ final class InProcessClient implements AutoCloseable, FrameReader.Sink {
         waiting = null;
         if (answer != null) {
             answer.completeExceptionally(ended == null ? gone() : ended);
-        }
-    }
-
-    /** An in-memory substitute for an accepted connection. */
-    private record Inner(Channel channel, InetSocketAddress remote) implements Connection {
-        @Override
-        public String listener() {
-            return ManagementServer.LISTENER;
-        }
-
-        @Override
-        public boolean encrypted() {
-            return false;
-        }
-
-        @Override
-        public void established() {
-            // There is no handshake timeout to cancel.
         }
     }
 }

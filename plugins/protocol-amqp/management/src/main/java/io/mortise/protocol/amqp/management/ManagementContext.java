@@ -167,16 +167,11 @@ public record ManagementContext(
                                 context.clock(),
                                 traffic),
                         settings,
-                        new ActingBroker(broker(), actor),
+                        broker(),
                         hosts,
                         context.clock(),
                         context.random());
         return InProcessClient.connect(
-                handlers,
-                context.scheduler(),
-                settings,
-                caller.remote(),
-                caller.name(),
-                VirtualHosts.name(actor.tenant()));
+                handlers, context.scheduler(), settings, caller.remote(), caller.name(), actor);
     }
 }

@@ -13,6 +13,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.testing.stubs.StoredMessageStub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCounted;
@@ -32,7 +33,7 @@ class StoredMessageTest {
 
     /** A message as it lies on the log. */
     private record Stored(Address address, List<Header> all, long remainingExpirySeconds)
-            implements Delivery {
+            implements Delivery, StoredMessageStub {
         @Override
         public ByteBuf payload() {
             return Unpooled.EMPTY_BUFFER;

@@ -65,7 +65,11 @@ public final class HostEntrance {
         connection.entered(principal);
         connection.counted(connection.loop().usage().connect(connection.userName(), name));
         try {
-            connection.limitedBy(broker.quotas().connect(principal.tenant()));
+            // The client of a management request does not count as a connection.
+            connection.limitedBy(
+                    connection.connection().forwardedPrincipal() == null
+                            ? broker.quotas().connect(principal.tenant())
+                            : broker.quotas().attach(principal.tenant()));
         } catch (RefusedException e) {
             throw new AmqpException(ReplyCode.NOT_ALLOWED, e.refusal().message());
         }

@@ -58,6 +58,11 @@ public final class LoginAttempt {
             refuse(new Refusal(Reason.BAD_CREDENTIALS, e.replyText()));
             return;
         }
+        Principal forwarded = connection.connection().forwardedPrincipal();
+        if (forwarded != null) {
+            onResult(login, new Admission(forwarded, Admission.UNLIMITED), null);
+            return;
+        }
         security.authenticate(
                 credentials(connection, login),
                 connection.connection().origin(),

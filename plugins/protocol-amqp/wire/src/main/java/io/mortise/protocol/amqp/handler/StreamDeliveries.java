@@ -10,7 +10,9 @@ import io.mortise.protocol.amqp.host.ReplyAddresses;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
@@ -196,5 +198,38 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
     @Override
     public void take() {
         throw new UnsupportedOperationException("basic.get is refused for streams");
+    }
+
+    @Override
+    public void lease(long tag, long token, long millis) {
+        renew(tag, millis);
+    }
+
+    @Override
+    public void giveBack(long tag) {
+        release(tag);
+    }
+
+    @Override
+    public boolean exclude(long tag, boolean failed) {
+        return false;
+    }
+
+    @Override
+    public boolean setNote(long tag, byte[] note) {
+        return false;
+    }
+
+    @Override
+    public void retryAfter(long tag, long millis, boolean failed) {
+        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot delay a message");
+    }
+
+    @Override
+    public void extendDeadlinesOnProgress() {}
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return CompletableFuture.completedStage(null);
     }
 }

@@ -56,4 +56,9 @@ public record TracedPublisher(Publisher publisher, Tracing tracing, AmqpConnecti
     public void close() {
         publisher.close();
     }
+
+    @Override
+    public void skipStorageCheck() {
+        publisher.skipStorageCheck();
+    }
 }

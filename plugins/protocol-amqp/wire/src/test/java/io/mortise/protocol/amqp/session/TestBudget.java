@@ -5,7 +5,7 @@ package io.mortise.protocol.amqp.session;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
-import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.testing.stubs.MemoryBudgetStub;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /** A memory budget for one thread. */
-final class TestBudget implements MemoryBudget {
+final class TestBudget implements MemoryBudgetStub {
     private final long limitBytes;
     private final ArrayDeque<Bytes> waiting = new ArrayDeque<>();
     long usedBytes;

@@ -7,9 +7,9 @@ import io.mortise.protocol.amqp.traffic.Flow;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.protocol.amqp.traffic.Traffic.QueueType;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.testing.stubs.QueueConsumerStub;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A queue's end of a consumer, which notes what it is told. */
-public final class TestConsumer implements QueueConsumer, QueueListener {
+public final class TestConsumer implements QueueConsumerStub, QueueListener {
     private final List<String> told = new ArrayList<>();
     private int ended;
 

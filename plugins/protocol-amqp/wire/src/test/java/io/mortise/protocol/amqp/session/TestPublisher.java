@@ -4,12 +4,12 @@ package io.mortise.protocol.amqp.session;
 
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
-import io.mortise.spi.broker.Publisher;
+import io.mortise.spi.testing.stubs.PublisherStub;
 
 import org.jspecify.annotations.Nullable;
 
 /** A broker that takes messages or not, as it is told. */
-final class TestPublisher implements Publisher {
+final class TestPublisher implements PublisherStub {
     private boolean publishable = true;
 
     void publishable(boolean now) {

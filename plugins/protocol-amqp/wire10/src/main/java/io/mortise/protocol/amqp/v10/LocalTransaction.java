@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
@@ -184,6 +185,16 @@ final class LocalTransaction {
 
         @Override
         public void close() { // The connection owns the publisher.
+        }
+
+        @Override
+        public void skipStorageCheck() {
+            publisher.skipStorageCheck();
+        }
+
+        @Override
+        public Registration admitDelayed() {
+            return publisher.admitDelayed();
         }
     }
 }

@@ -67,9 +67,10 @@ public interface Broker {
     List<Node> brokerNodes();
 
     /**
-     * Returns the feature level that all nodes support, which is 1 for release 0.6.0 and never
-     * falls. A plugin that is released with the broker stores a new format only from the level that
-     * introduces it, because a node with the earlier release may become active. Does not block.
+     * Returns the feature level that all nodes support, which is at least 22 while clients are
+     * served and never falls. A plugin that is released with the broker stores a new format only
+     * from the level that introduces it, because a node with the earlier release may become active.
+     * Does not block.
      */
     int featureLevel();
 

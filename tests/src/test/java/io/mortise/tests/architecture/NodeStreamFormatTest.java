@@ -13,7 +13,6 @@ import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Request;
 import io.mortise.kernel.link.Signal;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
@@ -71,12 +70,11 @@ final class NodeStreamFormatTest {
     }
 
     @Test
-    void everyKindKeepsItsCodeAndLevel() throws IOException {
+    void everyKindKeepsItsCode() throws IOException {
         assertThat(List.of(Op.values()))
-                .map(it -> "kind " + it.code() + " " + it + " " + it.featureLevel())
+                .map(it -> "kind " + it.code() + " " + it)
                 .containsExactlyInAnyOrderElementsOf(
                         list().lines().filter(it -> it.startsWith("kind ")).toList());
-        assertThat(Op.values()).allMatch(it -> it.featureLevel() <= FeatureLevel.LATEST.number());
     }
 
     @Test

@@ -76,7 +76,7 @@ class ClusterSettingsTest {
             assertThat(cluster.awaitActive()).isEqualTo(stale);
             assertThat(isInForce(cluster, 3)).isTrue();
             assertThat(cluster.command(stale, "cluster status"))
-                    .contains("differs from this node in topics.defaults");
+                    .contains("differs from this node in the section topics");
         }
     }
 

@@ -72,7 +72,7 @@ class RollingUpgradeTest {
             restart(cluster, run, first, current);
             restart(cluster, run, second, current);
             restart(cluster, run, last, previous); // The new release must lead meanwhile.
-            if (FeatureLevel.LATEST != PREVIOUS_LEVEL) {
+            if (!FeatureLevel.LATEST.equals(PREVIOUS_LEVEL)) {
                 assertThat(cluster.node(first).command("cluster", "status"))
                         .contains(
                                 "feature level " + PREVIOUS_LEVEL.number(),
@@ -205,15 +205,20 @@ class RollingUpgradeTest {
 
     private static Path previousRelease(Path folder) throws IOException, InterruptedException {
         String given = System.getProperty("mortise.previous", System.getenv("MORTISE_PREVIOUS"));
-        if (given != null) {
-            return Path.of(given);
-        }
+        return given != null
+                ? Path.of(given)
+                : buildRelease(folder, PREVIOUS_COMMIT, PREVIOUS_VERSION);
+    }
+
+    /** Builds the distribution of a commit, and returns its folder. */
+    static Path buildRelease(Path folder, String commit, String version)
+            throws IOException, InterruptedException {
         Path tree = Files.createDirectory(folder.resolve("previous"));
-        ChildProcess.run("git -C .. archive %s | tar -x -C '%s'".formatted(PREVIOUS_COMMIT, tree));
+        ChildProcess.run("git -C .. archive %s | tar -x -C '%s'".formatted(commit, tree));
         var builder = new ProcessBuilder(tree.resolve("mortise").toString(), "help");
         try (var build = new ChildProcess(builder, null, Duration.ofMinutes(20))) {
             build.succeeds();
         }
-        return tree.resolve("distribution/target/mortise-" + PREVIOUS_VERSION);
+        return tree.resolve("distribution/target/mortise-" + version);
     }
 }

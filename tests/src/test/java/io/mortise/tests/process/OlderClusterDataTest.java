@@ -3,17 +3,14 @@
 package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.tests.cluster.ClusterProcesses;
 
-import jakarta.jms.JMSContext;
-
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,7 +90,6 @@ class OlderClusterDataTest {
     }
 
     @Test
-    @Tag("deep")
     void aClusterThatLostADiskAtFeatureLevelOneIsRepaired() throws Exception {
         FixtureFiles.unzip(KEPT.resolve("0.6.0.zip"), directory);
         Files.move(directory.resolve("node-2/data"), directory.resolve("lost"));
@@ -105,25 +101,6 @@ class OlderClusterDataTest {
     void aSingleNodeOfAnEarlierReleaseBecomesACluster() throws Exception {
         FixtureFiles.unzip(KEPT.resolveSibling("0.5.0.zip"), directory.resolve("node-0/data"));
         checkWithoutNodeZero();
-    }
-
-    @Test
-    void amqp10IsRefusedUntilAllMembersAreUpgraded() throws Exception {
-        FixtureFiles.unzip(KEPT.resolve("0.6.0.zip"), directory);
-        try (var cluster =
-                new ClusterProcesses(
-                        directory, NODES.size(), OlderDataTest.CONFIG, ELECTION_TIMEOUT)) {
-            cluster.restart(0);
-            cluster.restart(1);
-            int port = ready(cluster, cluster.awaitActive()).amqpPort();
-            var factory =
-                    new JmsConnectionFactory(
-                            "amqp://127.0.0.1:" + port + "?jms.connectTimeout=60000");
-
-            try (JMSContext jms = factory.createContext()) {
-                assertThatThrownBy(jms::start).hasMessageContaining("feature level 15");
-            }
-        }
     }
 
     private void checkWithoutNodeZero() throws Exception {
@@ -171,9 +148,9 @@ class OlderClusterDataTest {
         }
         int first = cluster.awaitActive();
         BrokerProcess active = ready(cluster, first);
-        // The third member may still run the earlier release.
-        assertThat(active.log())
-                .doesNotContain("The cluster has feature level", "Raised the format version");
+        // The third member may still run the oldest release that can take part.
+        assertThat(replication(active).path("featureLevel").asInt())
+                .isEqualTo(FeatureLevel.MINIMUM.number());
         assertThat(new KafkaClients(active).committed(LAST_TOPIC)).containsExactly(LAST_VALUE);
         new KeptData(active).check();
         new KeptQueues(active).check();

@@ -46,6 +46,8 @@ class OlderPacksTest {
     /** A loopback address on which no other test listens. */
     private static final String LAST_HOST = "127.0.8.3";
 
+    private static final int ABSENT_MEMBER = 2;
+
     @TempDir private Path directory;
 
     static List<String> releases() throws IOException {
@@ -82,12 +84,16 @@ class OlderPacksTest {
             String lastPeer = Files.readString(later.resolve(LAST_PEER));
             for (int id = 0; id < group.getLast(); id++) {
                 cluster.reconfigure(id, group.getLast() + "@[0-9.:]+", lastPeer);
-                cluster.restart(id);
+                if (id != ABSENT_MEMBER) {
+                    cluster.restart(id);
+                }
             }
             BrokerProcess active = cluster.node(cluster.awaitActive());
             cluster.await("the active node to be ready", active::ready);
             checkRecords(active);
 
+            cluster.restart(ABSENT_MEMBER);
+            cluster.awaitInSync();
             assertThat(active.command("remote", "sync")).contains("is up to date");
             for (String topic : PATHS) {
                 assertThat(filesWith(later.resolve(STORE), topic))

@@ -15,7 +15,6 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.testing.Await;
@@ -53,9 +52,6 @@ class ClusterQuotasTest {
                                                 "protocol-kafka"))
                         .start()) {
             cluster.awaitInSync();
-            Await.until(
-                    "the feature level of all quotas",
-                    () -> cluster.active().broker().featureLevel() >= FeatureLevel.PACKS.number());
             var crowded = LimitedTenant.create(cluster.active(), "crowded", "orders");
             var slow = LimitedTenant.create(cluster.active(), "slow", "orders");
             crowded.limit(cluster.active(), "connections", 2);

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.kernel.metadata.FeatureLevel;
-import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.EmbeddedCluster;
 import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.tenants.Transport.Client;
@@ -181,11 +179,6 @@ class QuotaRatesTest {
                         .start()) {
             cluster.awaitInSync();
             EmbeddedBroker active = cluster.active();
-            Await.until(
-                    "the feature level of tenants",
-                    () ->
-                            active.broker().featureLevel()
-                                    >= FeatureLevel.TENANTS_GROUPS_AND_QUOTAS.number());
             var tenant = LimitedTenant.create(active, "acme", "orders");
             tenant.limit(active, PUBLISH, RATE / 4);
             tenant.limit(active, CONSUME, RATE / 2);

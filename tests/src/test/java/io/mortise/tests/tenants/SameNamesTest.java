@@ -13,7 +13,6 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.cluster.EmbeddedCluster;
@@ -77,11 +76,6 @@ class SameNamesTest {
                                                 .port("rocketmq", FreePorts.range(3) + 2))
                         .start()) {
             cluster.awaitInSync();
-            Await.until(
-                    "the feature level of tenants",
-                    () ->
-                            cluster.active().broker().featureLevel()
-                                    >= FeatureLevel.TENANTS_GROUPS_AND_QUOTAS.number());
             for (Account account : ACCOUNTS) {
                 asOwner(cluster.active(), 200, "PUT /tenants/" + account.tenant(), "");
                 account.create(cluster.active(), "administrator");

@@ -381,7 +381,6 @@ public final class SecurityRoutes {
                         if (rules.find(rule.id()) == null) {
                             call.require(Operation.ALTER, ResourceType.USER, user(rule));
                             delegation.checkRule(rule, true, rules);
-                            rules.checkSupported(rule);
                         }
                     }
                     result.put("rules", expanded.stream().map(SecurityRoutes::row).toList());

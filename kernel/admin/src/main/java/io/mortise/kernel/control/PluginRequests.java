@@ -221,7 +221,6 @@ public final class PluginRequests implements AdminResource {
             throws IOException {
         MemberBundles member = requireNonNull(host.member());
         try {
-            member.peers().requireSupport();
             BundleFile received = receive(query, body);
             try {
                 return member.offering(

@@ -39,7 +39,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /**
  * One connection between a broker node and the active node, or from either to a journal node.
@@ -106,7 +105,6 @@ public final class NodeStream {
 
     private final Channel channel;
     private final BooleanSupplier valid;
-    private final IntSupplier featureLevel;
     private final Map<Op, Handler<ByteBuf>> handlers = new EnumMap<>(Op.class);
     private final Queue<Frame> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -127,10 +125,8 @@ public final class NodeStream {
      * Takes over a connected channel.
      *
      * @param valid checked before each read and write; the stream closes if it returns false
-     * @param featureLevel returns the cluster's level as this node knows it
      */
-    public NodeStream(Channel channel, BooleanSupplier valid, IntSupplier featureLevel) {
-        this.featureLevel = featureLevel;
+    public NodeStream(Channel channel, BooleanSupplier valid) {
         this.channel = channel;
         this.valid = valid;
         channel.config()
@@ -156,11 +152,6 @@ public final class NodeStream {
     /** Refuses a kind of request until it gets a handler. */
     public void refuse(Op op, Refusal why) {
         handlers.put(op, (_, reply) -> reply.refuse(why));
-    }
-
-    /** Returns true if the cluster's feature level allows a kind of request. Thread-safe. */
-    public boolean supports(Op op) {
-        return op.featureLevel() == Op.FIRST_LEVEL || op.featureLevel() <= featureLevel.getAsInt();
     }
 
     /** Runs a listener when the stream has closed, before its pending requests fail. */
@@ -217,10 +208,6 @@ public final class NodeStream {
     }
 
     private void enqueue(Request request, @Nullable Callback callback) {
-        if (!supports(request.op())) {
-            throw new IllegalStateException(
-                    request.op() + " needs feature level " + request.op().featureLevel());
-        }
         enqueue(new Frame(request.op(), NO_RESPONSE, request.encode(), callback));
     }
 

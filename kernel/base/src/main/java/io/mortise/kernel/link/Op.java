@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of frames on a {@link NodeStream}. A released code and its body never change: a changed
- * body is a new kind, with the feature level from which all nodes understand it.
+ * body is a new kind, which is sent only from a new feature level on.
  */
 public enum Op {
     // The stream itself.
@@ -27,8 +27,7 @@ public enum Op {
     UNWATCH(11),
     FIND_OFFSET(12),
     POSTINGS(13),
-    // Sessions in general.
-    OPEN(14),
+    // Sessions in general. The code 14 is retired.
     ADOPT(15),
     LISTED(16),
     UNSTORED(17),
@@ -67,37 +66,34 @@ public enum Op {
     QUOTA_USE(45),
 
     // Requests that the same active node applies once.
-    NUMBERED_OPEN(46, 9),
-    CONFIRM_OPEN(47, 9),
-    NUMBERED(48, 9),
-    ANSWERED(49, 9),
+    NUMBERED_OPEN(46),
+    CONFIRM_OPEN(47),
+    NUMBERED(48),
+    ANSWERED(49),
 
     // Appends of broker nodes, and packs.
-    APPEND(50, 10),
-    READ_STORED(51, 10),
-    STORE_STATE(52, 10),
-    STORE_PROBE(53, 10),
-    UPLOAD(54, 10),
+    APPEND(50),
+    READ_STORED(51),
+    STORE_STATE(52),
+    STORE_PROBE(53),
+    UPLOAD(54),
 
     // Streams to journal nodes.
-    JOURNAL_STATE(55, 11),
-    PUT_PACK(56, 11),
-    READ_PACK(57, 11),
+    JOURNAL_STATE(55),
+    PUT_PACK(56),
+    READ_PACK(57),
 
     // Rates of topics and clients.
-    TRAFFIC(58, 14),
+    TRAFFIC(58),
 
     // Tasks of connectors, in both directions.
-    TASK(59, 21),
+    TASK(59),
 
     // The trial of a plugin on a broker node.
-    STAGE_PLUGIN(60, 21),
+    STAGE_PLUGIN(60),
 
     // The publishes that a broker node has refused.
-    REFUSED_PUBLISHES(61, 21);
-
-    /** The feature level of the first release with broker nodes. */
-    static final int FIRST_LEVEL = 7;
+    REFUSED_PUBLISHES(61);
 
     private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
 
@@ -108,15 +104,9 @@ public enum Op {
     }
 
     private final int code;
-    private final int featureLevel;
 
     Op(int code) {
-        this(code, FIRST_LEVEL);
-    }
-
-    Op(int code, int featureLevel) {
         this.code = code;
-        this.featureLevel = featureLevel;
     }
 
     /**
@@ -134,10 +124,5 @@ public enum Op {
 
     public int code() {
         return code;
-    }
-
-    /** Returns the lowest feature level at which this kind may be sent. */
-    public int featureLevel() {
-        return featureLevel;
     }
 }

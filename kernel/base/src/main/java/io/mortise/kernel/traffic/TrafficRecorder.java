@@ -104,10 +104,7 @@ public final class TrafficRecorder {
     }
 
     private List<CompletableFuture<ByteBuf>> ask(Signal signal) {
-        return brokerNodes.get().stream()
-                .filter(it -> it.supports(signal.op()))
-                .map(it -> it.call(signal))
-                .toList();
+        return brokerNodes.get().stream().map(it -> it.call(signal)).toList();
     }
 
     RefusedPublishes refusals() {

@@ -4,7 +4,6 @@
 package io.mortise.kernel.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -25,7 +24,6 @@ import java.util.stream.IntStream;
 class NodeStreamTest {
     private final Random random = new Random(1);
     private boolean leading = true;
-    private int level = Op.FIRST_LEVEL;
 
     private static Encoded read(ByteBuf body) {
         return new Encoded(Op.READ, body);
@@ -35,8 +33,8 @@ class NodeStreamTest {
     private final class Pair {
         final EmbeddedChannel near = new EmbeddedChannel();
         final EmbeddedChannel far = new EmbeddedChannel();
-        final NodeStream node = new NodeStream(near, () -> true, () -> level);
-        final NodeStream active = new NodeStream(far, () -> leading, () -> level);
+        final NodeStream node = new NodeStream(near, () -> true);
+        final NodeStream active = new NodeStream(far, () -> leading);
 
         void exchange() {
             carry(near, far);
@@ -111,20 +109,6 @@ class NodeStreamTest {
         pair.exchange();
         assertThat(response).isNotDone();
         assertThat(pair.active.isClosed()).isTrue();
-    }
-
-    @Test
-    void aKindIsSentOnlyFromItsFeatureLevel() {
-        var pair = new Pair();
-        var request = new Encoded(Op.ANSWERED, Unpooled.EMPTY_BUFFER);
-
-        assertThatThrownBy(() -> pair.node.send(request)).hasMessageContaining("feature level 9");
-
-        level = 9;
-        pair.active.on(Op.ANSWERED, _ -> request, (_, reply) -> reply.complete(null));
-        var response = pair.node.call(request);
-        pair.exchange();
-        assertThat(response).isCompleted();
     }
 
     @Test

@@ -189,7 +189,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             new BorrowedSessions(
                                     services,
                                     uplink,
-                                    new BrokerSessionMetadata(metadata, security, quotas),
+                                    new BrokerSessionMetadata(security, quotas),
                                     metrics.kernel()),
                             BorrowedSessions::close);
             this.supervision =
@@ -284,12 +284,8 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     @Override
     public BrokerLeases.Report report() {
         mirrors.evict();
-        // An earlier release would send clients to any node that is ready.
-        boolean understood =
-                servesClients()
-                        || link.metadata().featureLevel().includes(FeatureLevel.CONNECTOR_NODES);
         return new BrokerLeases.Report(
-                ready && !stopping && understood,
+                ready && !stopping,
                 listeners.connections(),
                 relay.connections(),
                 sessions.count(),

@@ -253,11 +253,7 @@ final class BrokerNodeService implements AutoCloseable {
 
         /** The node may have given this connection up, so it counts only from its first request. */
         private void take(Channel channel) {
-            var next =
-                    new NodeStream(
-                            channel,
-                            () -> !ending && isLeading(),
-                            () -> node.environment().metadata().featureLevel().number());
+            var next = new NodeStream(channel, () -> !ending && isLeading());
             next.on(
                     Signal.START,
                     reply -> {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.metadata.FeatureLevel;
-import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.QuotaKey;
@@ -14,8 +12,8 @@ import io.mortise.spi.security.Principal;
 
 import java.util.List;
 
-/** Gives the sessions their view of the broker's users, rules, quotas and feature level. */
-record BrokerSessionMetadata(Metadata metadata, BrokerSecurity security, TenantQuotas quotas)
+/** Gives the sessions their view of the broker's users, rules and quotas. */
+record BrokerSessionMetadata(BrokerSecurity security, TenantQuotas quotas)
         implements SessionMetadata {
     @Override
     public List<AccessRule> readRules(Principal user) {
@@ -46,15 +44,5 @@ record BrokerSessionMetadata(Metadata metadata, BrokerSecurity security, TenantQ
     @Override
     public boolean isIsolated(TenantId tenant) {
         return !tenant.equals(TenantId.DEFAULT) && security.tenants().isIsolated(tenant);
-    }
-
-    @Override
-    public boolean storesFilterForms() {
-        return metadata.featureLevel().includes(FeatureLevel.MQTT_PREFIXES);
-    }
-
-    @Override
-    public boolean retainsDelayed() {
-        return metadata.featureLevel().includes(FeatureLevel.MQTT_PREFIXES);
     }
 }

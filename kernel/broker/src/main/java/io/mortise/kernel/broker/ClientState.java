@@ -86,8 +86,7 @@ final class ClientState {
                                 environment.random(),
                                 metrics,
                                 index,
-                                new BrokerSessionMetadata(
-                                        environment.metadata(), security, quotas)),
+                                new BrokerSessionMetadata(security, quotas)),
                         SessionRegistry::close);
     }
 

@@ -286,7 +286,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         if (code != null) {
             code.cancel();
         }
-        cluster.raiseFeatureLevel().toCompletableFuture().join();
+        cluster.raiseFeatureLevel();
         if (journal != null) {
             leadGroup(journal);
             return;

@@ -16,7 +16,6 @@ import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.listener.ConnectionRelay;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.listener.RelayIntake;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
@@ -205,12 +204,11 @@ final class MemberRelay implements AutoCloseable {
     }
 
     private Protocol describe(ListenerSpec spec) {
-        boolean greets = metadata.featureLevel().includes(FeatureLevel.RELAYED_GREETINGS);
         return new Protocol(
                 spec.name(),
                 spec.defaultPort(),
                 spec.secondPortOffset(),
-                greets ? listeners.greetings(spec.name()) : null);
+                listeners.greetings(spec.name()));
     }
 
     /** Returns what the active node's plugins listen for, or null if no node has been ready yet. */

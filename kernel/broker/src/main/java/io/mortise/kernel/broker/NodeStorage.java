@@ -104,7 +104,8 @@ final class NodeStorage {
         String where = runtime.files().root().toString();
         metadata.onChange(
                 (before, after, _) -> {
-                    if (before.featureLevel() != after.featureLevel()) {
+                    if (!before.featureLevel().equals(after.featureLevel())
+                            && after.featureLevel().includes(FeatureLevel.MINIMUM)) {
                         runtime.scheduler()
                                 .execute(
                                         () ->

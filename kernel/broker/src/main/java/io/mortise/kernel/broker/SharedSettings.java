@@ -53,7 +53,6 @@ final class SharedSettings implements AutoCloseable {
     private final String topics;
     private final List<String> keys;
     private final Registration refreshing;
-    private volatile Map<String, String> digests = Map.of();
     private volatile String usersDigest = "";
     private volatile Set<String> libraries = Set.of();
 
@@ -117,9 +116,10 @@ final class SharedSettings implements AutoCloseable {
                         : reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
     }
 
-    /** Returns the digests that release 0.6.0 compares too, by their name in messages. */
+    /** Returns the digests of the settings that the inventory lacks, by their name in messages. */
     Map<String, String> digests() {
-        return digests;
+        String security = config.anonymous() + " " + config.usersFileMode();
+        return Map.of("the section security", Integer.toHexString(security.hashCode()));
     }
 
     /** Reads users.yaml again, as an election would. */
@@ -131,21 +131,6 @@ final class SharedSettings implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("Cannot list the drivers and archives of plugins", e);
         }
-        Set<String> access = new TreeSet<>();
-        if (users != null) {
-            users.users().forEach(user -> access.add(user.tenant() + "/" + user.name()));
-            users.rules().forEach(rule -> access.add(rule.id()));
-        }
-        digests =
-                Map.of(
-                        "topics.defaults",
-                                digest(
-                                        new TreeMap<>(config.topics().defaults())
-                                                + " "
-                                                + config.topics().partitions()),
-                        "the users or rules of users.yaml", digest(access.toString()),
-                        "the section security",
-                                digest(config.anonymous() + " " + config.usersFileMode()));
     }
 
     /** Returns the jars and archives in the folders of connectors and in their subfolders. */
@@ -170,10 +155,6 @@ final class SharedSettings implements AutoCloseable {
                 .filter(it -> !it.startsWith("."))
                 .map(it -> folder + "/" + it)
                 .toList();
-    }
-
-    private static String digest(String text) {
-        return Integer.toHexString(text.hashCode());
     }
 
     @Override

@@ -87,11 +87,6 @@ final class UsersFileActivation {
         if (file != null && cluster != null && security.hasUsers() && !isAgreed(file, cluster)) {
             return;
         }
-        if (file != null
-                && !level.includes(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS)
-                && file.hasGroupsOrUserNames()) {
-            return;
-        }
         if (file == null) {
             done = true;
             return;
@@ -110,9 +105,7 @@ final class UsersFileActivation {
         }
     }
 
-    /**
-     * A majority includes a node that agreed to the last import. Release 0.6.0 reports no digest.
-     */
+    /** A majority includes a node that agreed to the last import. */
     private static boolean isAgreed(UsersFile file, ClusterNode cluster) {
         String own = file.digest();
         List<String> others =
@@ -120,7 +113,7 @@ final class UsersFileActivation {
                         .filter(PeerStatus::reachable)
                         .map(PeerStatus::report)
                         .filter(Objects::nonNull)
-                        .map(it -> Objects.requireNonNullElse(it.inventory().users(), own))
+                        .map(it -> it.inventory().users())
                         .toList();
         return others.size() >= cluster.size() / 2 && others.stream().allMatch(own::equals);
     }

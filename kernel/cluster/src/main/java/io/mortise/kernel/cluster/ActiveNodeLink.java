@@ -314,10 +314,7 @@ public final class ActiveNodeLink implements AutoCloseable {
                                 ? null
                                 : connection.detach();
                 if (channel != null) {
-                    use(
-                            new NodeStream(
-                                    channel, () -> true, () -> metadata.featureLevel().number()),
-                            next);
+                    use(new NodeStream(channel, () -> true), next);
                 }
             }
         }

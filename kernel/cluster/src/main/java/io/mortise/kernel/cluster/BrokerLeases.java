@@ -6,7 +6,6 @@ package io.mortise.kernel.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.member.Roster;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -99,13 +98,25 @@ public final class BrokerLeases {
     public CompletionStage<Lease> register(BrokerHello hello) {
         return metadata.change(
                 image -> {
+                    int level = image.featureLevel().number();
+                    if (hello.maxFeatureLevel() < level) {
+                        throw new RefusedException(
+                                Reason.UNSUPPORTED,
+                                "the cluster has feature level " + level + ". Upgrade this node");
+                    }
                     List<Lease> leases = stored(image);
                     Optional<Lease> known =
                             leases.stream().filter(it -> it.token.equals(hello.token())).findAny();
                     if (known.isPresent()) {
                         return new Change<>(List.of(), known.get());
                     }
-                    check(image.featureLevel(), hello, leases.size());
+                    if (leases.size() >= MAX_NODES) {
+                        throw new RefusedException(
+                                Reason.QUOTA_EXCEEDED,
+                                "the cluster has "
+                                        + MAX_NODES
+                                        + " broker nodes, which is the limit");
+                    }
                     var lease =
                             new Lease(
                                     freeId(leases, ClusterDefinitions.roster(image)),
@@ -115,26 +126,6 @@ public final class BrokerLeases {
                     return new Change<>(
                             put(Stream.concat(leases.stream(), Stream.of(lease))), lease);
                 });
-    }
-
-    private static void check(FeatureLevel level, BrokerHello hello, int registered) {
-        if (!level.includes(FeatureLevel.BROKER_NODES)) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "broker nodes need feature level "
-                            + FeatureLevel.BROKER_NODES.number()
-                            + ". First upgrade and start all members");
-        }
-        if (hello.maxFeatureLevel() < level.number()) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "the cluster has feature level " + level.number() + ". Upgrade this node");
-        }
-        if (registered >= MAX_NODES) {
-            throw new RefusedException(
-                    Reason.QUOTA_EXCEEDED,
-                    "the cluster has " + MAX_NODES + " broker nodes, which is the limit");
-        }
     }
 
     private static int freeId(List<Lease> leases, @Nullable Roster members) {

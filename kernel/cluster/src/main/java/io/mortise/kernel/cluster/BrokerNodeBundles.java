@@ -17,30 +17,20 @@ import java.util.stream.Stream;
 /** The members as the plugin host of a broker node needs them: it only fetches their jars. */
 public record BrokerNodeBundles(ActiveNodeLink link, boolean runsConnectors)
         implements BundlePeers {
-    @Override
-    public void requireSupport() {
-        throw new RefusedException(
-                Reason.UNSUPPORTED, "plugins are changed on a member, not on a broker node");
-    }
 
     @Override
     public void stage(PluginEntry entry) {
-        requireSupport();
-    }
-
-    @Override
-    public void requireSharedJars() {
-        requireSupport();
+        throw notAMember();
     }
 
     @Override
     public void stageJars(String name, List<String> jars) {
-        requireSupport();
+        throw notAMember();
     }
 
     @Override
     public void awaitFollowers() {
-        requireSupport();
+        throw notAMember();
     }
 
     @Override
@@ -76,5 +66,10 @@ public record BrokerNodeBundles(ActiveNodeLink link, boolean runsConnectors)
         return Stream.of(PluginKind.AUTH, PluginKind.TRACING, PluginKind.PROTOCOL, PluginKind.ADMIN)
                         .anyMatch(it -> it.text().equals(kind))
                 || (runsConnectors && PluginKind.CONNECTOR.text().equals(kind));
+    }
+
+    private static RefusedException notAMember() {
+        return new RefusedException(
+                Reason.UNSUPPORTED, "plugins are changed on a member, not on a broker node");
     }
 }

@@ -86,9 +86,7 @@ public final class BrokerNodeTrials {
         streams.forEach(
                 (nodeId, stream) -> {
                     try {
-                        if (stream.supports(Op.STAGE_PLUGIN)) {
-                            BundleProtocol.stage(request -> call(stream, request, timeout), entry);
-                        }
+                        BundleProtocol.stage(request -> call(stream, request, timeout), entry);
                     } catch (RefusedException refused) {
                         throw BundleProtocol.refusedBy(
                                 nodeId, "plugin '" + entry.id() + "'", refused);

@@ -12,7 +12,6 @@ import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.replication.Replicator.Role;
 import io.mortise.kernel.config.MetadataConfig.Peer;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.plugin.BundleFile;
@@ -67,24 +66,6 @@ public final class ClusterBundlePeers implements BundlePeers {
                                 () -> BundleProtocol.respond(bundles, request), executor));
     }
 
-    @Override
-    public void requireSupport() {
-        FeatureLevelRaiser.require(
-                metadata,
-                FeatureLevel.MEMBERSHIP,
-                "changing the plugins of a running cluster",
-                node.peers());
-    }
-
-    @Override
-    public void requireSharedJars() {
-        FeatureLevelRaiser.require(
-                metadata,
-                FeatureLevel.SHARED_JARS,
-                "installing a driver or connector",
-                node.peers());
-    }
-
     private List<Member> reachable() {
         Roster roster = node.members().roster();
         return node.peers().stream()
@@ -96,7 +77,6 @@ public final class ClusterBundlePeers implements BundlePeers {
 
     @Override
     public void stage(PluginEntry entry) {
-        requireSupport();
         stageOnMajority(
                 "plugin '" + entry.id() + "'",
                 it -> BundleProtocol.stage(BundleProtocol.to(it), entry));
@@ -244,7 +224,7 @@ public final class ClusterBundlePeers implements BundlePeers {
                     peer.nodeId(),
                     null,
                     "UNKNOWN",
-                    peer.reachable() ? "it runs an earlier release" : "it is unreachable");
+                    peer.reachable() ? "it is starting" : "it is unreachable");
         }
         return report.inventory().plugins().stream()
                 .filter(it -> it.id().equals(id))

@@ -73,15 +73,25 @@ final class ClusterController {
         this.levels = new FeatureLevelRaiser(metadata, clock);
     }
 
-    /** Raises the feature level as far as the members support it. */
+    /**
+     * Raises the feature level as far as the members support it. A level below the minimum stays
+     * until a majority is known to run a supported release, and no node an older one. The minimum
+     * then applies to the absent members too.
+     */
     CompletionStage<?> raiseFeatureLevel() {
-        return levels.raise(peersThatStay(-1));
+        return hasMinimumLevel() || members.isMajorityUpgraded()
+                ? levels.raise(peersThatStay())
+                : CompletableFuture.completedFuture(null);
+    }
+
+    boolean hasMinimumLevel() {
+        return metadata.featureLevel().includes(FeatureLevel.MINIMUM);
     }
 
     /**
      * A replacement counts in place of its lost disk, or a damaged cluster could never be repaired.
      */
-    private List<PeerStatus> peersThatStay(int removedId) {
+    private List<PeerStatus> peersThatStay() {
         Map<Integer, PeerStatus> peers = new TreeMap<>();
         members.peers().forEach(it -> peers.put(it.nodeId(), it));
         for (Members.Applicant applicant : members.applicants()) {
@@ -90,7 +100,7 @@ final class ClusterController {
                     (id, _) -> new PeerStatus(id, true, applicant.report(), 0, null));
         }
         for (Member member : members.known().roster().members()) {
-            if (member.membership() == Membership.LEAVING || member.nodeId() == removedId) {
+            if (member.membership() == Membership.LEAVING) {
                 peers.remove(member.nodeId());
             }
         }
@@ -100,7 +110,7 @@ final class ClusterController {
     /** Begins the next step, unless one is running. One thread at a time calls this. */
     void check(ClusterStatus status, NodeReport own) {
         raiseFeatureLevel();
-        if (running.isDone() && metadata.featureLevel().includes(FeatureLevel.MEMBERSHIP)) {
+        if (running.isDone() && hasMinimumLevel()) {
             running =
                     nextStep(changes(status), own)
                             .whenComplete(
@@ -120,7 +130,7 @@ final class ClusterController {
 
     private CompletionStage<?> nextStep(MemberChanges changes, NodeReport own) {
         String topics = own.inventory().topics();
-        if (topics != null && mayStoreTopics(topics)) {
+        if (mayStoreTopics(topics)) {
             return metadata.change(
                             _ -> new Change<>(List.of(ClusterDefinitions.putTopics(topics)), true))
                     .thenRun(() -> LOG.info("The cluster's section topics is {}", topics));
@@ -227,11 +237,8 @@ final class ClusterController {
      * @throws RefusedException if the cluster could not continue without it
      */
     void remove(int nodeId, Supplier<ClusterStatus> status) {
-        // Checked first, so that a refused request does not raise the level.
+        // Checked first, so that a refused request stores nothing.
         var _ = confirmedChanges(status).remove(nodeId);
-        List<PeerStatus> staying = peersThatStay(nodeId);
-        levels.raise(staying).toCompletableFuture().join();
-        FeatureLevelRaiser.require(metadata, FeatureLevel.MEMBERSHIP, "removing a member", staying);
         // Only the confirmation of a new entry shows that a member has not just died.
         store(
                         new StoreRoster(

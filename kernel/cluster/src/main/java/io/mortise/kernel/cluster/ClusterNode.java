@@ -80,6 +80,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
+    private static final long FIRST_REPORTS_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long LAST_COMMITS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClusterConfig config;
@@ -257,9 +258,26 @@ public final class ClusterNode implements AutoCloseable {
         return replicator.metadata().featureLevel();
     }
 
-    /** Has the elected node raise the feature level as far as all nodes support it. */
-    public CompletionStage<?> raiseFeatureLevel() {
-        return Objects.requireNonNull(controller).raiseFeatureLevel();
+    /**
+     * Has the elected node raise the feature level as far as all nodes support it. Blocks.
+     *
+     * @throws RefusedException if the level stays below the minimum
+     */
+    public void raiseFeatureLevel() {
+        ClusterController active = Objects.requireNonNull(controller);
+        long deadline = clock.nanoTime() + FIRST_REPORTS_NANOS;
+        active.raiseFeatureLevel().toCompletableFuture().join();
+        while (!active.hasMinimumLevel()) {
+            if (clock.nanoTime() - deadline > 0) {
+                throw new RefusedException(
+                        Reason.NOT_READY,
+                        "a majority of the members must first report release "
+                                + FeatureLevel.MINIMUM_RELEASE
+                                + " or later");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            active.raiseFeatureLevel().toCompletableFuture().join();
+        }
     }
 
     /** Has the active node begin to remove a member; see {@link ClusterController#remove}. */

@@ -8,8 +8,6 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.Clock;
 
 import org.slf4j.Logger;
@@ -34,24 +32,22 @@ final class FeatureLevelRaiser {
     }
 
     /**
-     * Proposes the level that this node and all others support. Only the active node calls this.
+     * Proposes the level that this node and all others support, but at least the minimum. Only the
+     * active node calls this.
      *
      * @return a stage that completes when the level is in effect
      */
     synchronized CompletionStage<?> raise(List<PeerStatus> others) {
         FeatureLevel supported = supportedBy(others);
-        if (metadata.featureLevel() != FeatureLevel.LATEST) {
+        if (!metadata.featureLevel().includes(FeatureLevel.LATEST)) {
             FeatureLevel limit =
                     brokerNodes.supported(BrokerLeases.stored(metadata.image()), clock.nanoTime());
-            supported =
-                    FeatureLevel.of(
-                            JournalGroup.present(metadata.image()).stream()
-                                    .mapToInt(JournalGroup::maxFeatureLevel)
-                                    .reduce(
-                                            Math.min(limit.number(), supported.number()),
-                                            Math::min));
+            int lowest =
+                    JournalGroup.present(metadata.image()).stream()
+                            .mapToInt(JournalGroup::maxFeatureLevel)
+                            .reduce(Math.min(limit.number(), supported.number()), Math::min);
+            supported = FeatureLevel.of(Math.max(lowest, FeatureLevel.MINIMUM.number()));
         }
-
         if (raising.isDone() && !metadata.featureLevel().includes(supported)) {
             raising =
                     metadata.raiseFeatureLevel(supported)
@@ -70,25 +66,10 @@ final class FeatureLevelRaiser {
             level =
                     Math.min(
                             level,
-                            peer.reachable() && report != null ? report.maxFeatureLevel() : 1);
+                            peer.reachable() && report != null
+                                    ? report.maxFeatureLevel()
+                                    : FeatureLevel.MINIMUM.number());
         }
         return FeatureLevel.of(level);
-    }
-
-    /** Refuses a feature below its level, and names the nodes that keep the level down. */
-    static void require(
-            Metadata metadata, FeatureLevel level, String feature, List<PeerStatus> others) {
-        if (!metadata.featureLevel().includes(level)) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "%s needs feature level %d. First upgrade and start the nodes %s"
-                            .formatted(
-                                    feature,
-                                    level.number(),
-                                    others.stream()
-                                            .filter(it -> !supportedBy(List.of(it)).includes(level))
-                                            .map(PeerStatus::nodeId)
-                                            .toList()));
-        }
     }
 }

@@ -33,7 +33,7 @@ public final class Heartbeats {
         }
     }
 
-    /** The active node's heartbeat. Release 0.7.0 sends no field, and ignores any. */
+    /** The active node's heartbeat. Its body is empty unless the heap is full. */
     public record ActiveHeartbeat(boolean heapIsFull) implements Request {
         public static ActiveHeartbeat read(ByteBuf in) {
             return new ActiveHeartbeat(in.isReadable() && in.readBoolean());

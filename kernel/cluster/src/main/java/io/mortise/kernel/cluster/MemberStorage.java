@@ -9,7 +9,6 @@ import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.replication.Replicator.Role;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.move.MoveProgress;
@@ -58,12 +57,12 @@ public final class MemberStorage {
 
     /**
      * Describes each other member that needs an engine, or cannot say that it does not. Only the
-     * active node asks, and only if all members understand the request.
+     * active node asks.
      */
     public List<String> users(String engine) {
         TopicEntry former =
                 StorageProtocol.everStoredBy(metadata.image(), engine).findFirst().orElse(null);
-        if (former == null || node.replicator().role() != Role.ACTIVE || !isSupported()) {
+        if (former == null || node.replicator().role() != Role.ACTIVE) {
             return List.of();
         }
         List<String> users = new ArrayList<>();
@@ -82,19 +81,12 @@ public final class MemberStorage {
         return users;
     }
 
-    private boolean isSupported() {
-        return metadata.featureLevel().includes(FeatureLevel.TOPIC_MOVES);
-    }
-
     /** The message of the exception continues a sentence about the member. */
     private StorageResponse ask(PeerStatus peer, String engine, @Nullable UUID topic)
             throws IOException {
         Member member = node.members().roster().find(peer.nodeId());
         if (member == null || !peer.reachable()) {
             throw new IOException("is unreachable");
-        }
-        if (!isSupported()) {
-            throw new IOException("cannot be asked until all nodes are upgraded");
         }
         PeerClient client = node.link().client(member.host(), member.port() + 1, TIMEOUT);
         StorageResponse response;

@@ -34,14 +34,11 @@ final class NodeDifferences {
                                 names.add(name);
                             }
                         });
-        if (names.isEmpty()) {
-            // These cover more than the digests that release 0.6.0 compares.
-            if (differ(own.inventory().topics(), other.inventory().topics())) {
-                names.add("the section topics");
-            }
-            if (differ(own.inventory().users(), other.inventory().users())) {
-                names.add("users.yaml or its secrets");
-            }
+        if (differ(own.inventory().topics(), other.inventory().topics())) {
+            names.add("the section topics");
+        }
+        if (differ(own.inventory().users(), other.inventory().users())) {
+            names.add("users.yaml or its secrets");
         }
         return names.stream()
                 .map(
@@ -54,8 +51,8 @@ final class NodeDifferences {
                 .toList();
     }
 
-    private static boolean differ(@Nullable String own, @Nullable String other) {
-        return own != null && other != null && !own.equals(other);
+    private static boolean differ(String own, @Nullable String other) {
+        return other != null && !own.equals(other);
     }
 
     /**

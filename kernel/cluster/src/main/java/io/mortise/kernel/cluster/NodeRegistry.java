@@ -33,7 +33,7 @@ final class NodeRegistry implements AutoCloseable {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    /** The features are null if the node, or the one that stored the entry, runs 0.8.0 or older. */
+    /** The features are null in an entry that 0.8.0 or earlier has stored. */
     record Entry(String version, List<Endpoint> endpoints, @Nullable List<String> features) {}
 
     private record Stored(String text, Entry entry) {}

@@ -72,7 +72,7 @@ final class ClusterViewTest {
                 1,
                 plugins,
                 ReplicaHealth.GOOD,
-                NodeInventory.UNKNOWN,
+                new NodeInventory("", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
                 Standby.WARM);
     }
 

@@ -42,7 +42,8 @@ final class FeatureLevelRaiserTest {
                         maxLevel,
                         Set.of(),
                         ReplicaHealth.GOOD,
-                        NodeInventory.UNKNOWN,
+                        new NodeInventory(
+                                "", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
                         Standby.WARM);
         return new PeerStatus(1, reachable, report, 0, null);
     }
@@ -53,14 +54,16 @@ final class FeatureLevelRaiserTest {
                         FeatureLevelRaiser.supportedBy(
                                 List.of(peer(true, LATEST), peer(true, LATEST + 1))))
                 .isEqualTo(FeatureLevel.LATEST);
-        assertThat(FeatureLevelRaiser.supportedBy(List.of(peer(true, LATEST), peer(true, 0))))
-                .isEqualTo(FeatureLevel.INITIAL);
+        assertThat(
+                        FeatureLevelRaiser.supportedBy(
+                                List.of(peer(true, LATEST), peer(true, LATEST - 1))))
+                .isEqualTo(FeatureLevel.of(LATEST - 1));
     }
 
     @Test
-    void anUnreachableNodeKeepsTheLevelFromRising() {
+    void anUnreachableNodeCountsAsTheMinimum() {
         assertThat(FeatureLevelRaiser.supportedBy(List.of(peer(true, LATEST), peer(false, LATEST))))
-                .isEqualTo(FeatureLevel.INITIAL);
+                .isEqualTo(FeatureLevel.MINIMUM);
     }
 
     @Test

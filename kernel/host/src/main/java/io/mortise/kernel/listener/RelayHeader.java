@@ -45,7 +45,7 @@ record RelayHeader(
         @Nullable X509Certificate certificate,
         byte[] adminTokenDigest,
         @Nullable Principal principal) {
-    /** The node id is sent as the host of a listener with this name, which 0.6.0 ignores. */
+    /** The node id is sent as the host of a listener with this name. */
     private static final String NODE_ID = "$node";
 
     /** So is a principal, as {@code tenant/name}, with port 1 if it is anonymous. */
@@ -102,8 +102,10 @@ record RelayHeader(
         for (int i = in.readUnsignedShort(); i > 0; i--) {
             listeners.add(new Endpoint(in.readUTF(), in.readUTF(), in.readUnsignedShort()));
         }
-        boolean hasNodeId = listeners.size() > 1 && listeners.getLast().listener().equals(NODE_ID);
-        int nodeId = hasNodeId ? parseNodeId(listeners.removeLast().host()) : -1;
+        if (listeners.size() < 2 || !listeners.getLast().listener().equals(NODE_ID)) {
+            throw new IOException("the header names no listener or no node");
+        }
+        int nodeId = parseNodeId(listeners.removeLast().host());
         Principal principal =
                 listeners.size() > 1 && listeners.getLast().listener().equals(PRINCIPAL)
                         ? parsePrincipal(listeners.removeLast())

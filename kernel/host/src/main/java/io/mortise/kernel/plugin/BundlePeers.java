@@ -32,18 +32,12 @@ public interface BundlePeers {
                 throws IOException;
     }
 
-    /** Throws a {@link RefusedException} unless all members follow changes of plugins. */
-    void requireSupport();
-
     /**
      * Has each reachable member fetch and check a bundle.
      *
      * @throws RefusedException if one refuses it, or no majority has it
      */
     void stage(PluginEntry entry);
-
-    /** Throws a {@link RefusedException} unless all nodes know {@link SharedJars}. */
-    void requireSharedJars();
 
     /** Like {@link #stage}, for the {@link SharedJars} that are installed under a name. */
     void stageJars(String name, List<String> jars);

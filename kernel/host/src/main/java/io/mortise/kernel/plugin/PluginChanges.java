@@ -125,9 +125,6 @@ final class PluginChanges {
     }
 
     PluginStatus uninstall(String id, boolean forced) {
-        if (member != null) {
-            member.peers().requireSupport();
-        }
         changing.lock();
         try {
             PluginSlot slot = host.slot(id);

@@ -69,12 +69,6 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
         }
     }
 
-    /** Returns true if the file has groups, or rules with the placeholder for the user's name. */
-    public boolean hasGroupsOrUserNames() {
-        return users.stream().anyMatch(it -> !it.groups().isEmpty())
-                || rules.stream().anyMatch(it -> it.isForGroup() || it.refersToUserName());
-    }
-
     /**
      * Returns a SHA-256 of the users, their secrets and groups, and the rules, in which their order
      * plays no part.

@@ -45,7 +45,7 @@ final class ImageRecords {
         if (!before.clusterId().equals(after.clusterId())) {
             records.add(new ClusterNamed(after.clusterId()));
         }
-        if (before.featureLevel() != after.featureLevel()) {
+        if (!before.featureLevel().equals(after.featureLevel())) {
             records.add(new FeatureLevelRaised(after.featureLevel().number()));
         }
         topics(before, after, records);

@@ -419,8 +419,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
      * The stage completes when the request is committed.
      */
     public CompletionStage<Void> move(TopicId id, String engine) {
-        return metadata.change(image -> decisions.move(image, id, engine, metadata.featureLevel()))
-                .thenAccept(_ -> {});
+        return metadata.change(image -> decisions.move(image, id, engine)).thenAccept(_ -> {});
     }
 
     private CompletionStage<Void> checkDiscard(

@@ -4,7 +4,6 @@ package io.mortise.kernel.topic;
 
 import static io.mortise.kernel.partition.settings.LinkOwner.OWNER;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
@@ -36,16 +35,6 @@ public final class LinkRules {
                     TopicConfigKey.DELIVERY_DELAY_MS.key, "0");
 
     private LinkRules() {}
-
-    /** Throws a {@link RefusedException} if a node might not know links. */
-    public static void requireLevel(FeatureLevel level) {
-        if (!level.includes(FeatureLevel.LINKS)) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "a link needs feature level %d. First upgrade and start all nodes"
-                            .formatted(FeatureLevel.LINKS.number()));
-        }
-    }
 
     /**
      * Returns the records that make the chosen topics of a link writable.

@@ -5,7 +5,6 @@ package io.mortise.kernel.topic;
 
 import static io.mortise.kernel.topic.TopicConfigKey.REMOTE_STORAGE_ENABLE;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.TopicEntry;
@@ -59,22 +58,11 @@ final class TierRules {
 
     private void checkWritePath(TopicConfigs configs, String engine) {
         String path = configs.own().get(TopicConfigKey.WRITE_PATH.key);
-        requireLevel(configs, TopicConfigKey.WRITE_PATH, FeatureLevel.PACKS);
         if (path != null && !path.equals("members") && !uploads(configs, engine)) {
             throw TopicConfigKey.WRITE_PATH.refused(
                     path,
                     "members, unless the topic has remote.storage.enable=true,"
                             + " remote.log.copy.disable=false and an engine on disk");
-        }
-    }
-
-    /** Refuses a config that a node of an earlier release would ignore. */
-    void requireLevel(TopicConfigs configs, TopicConfigKey key, FeatureLevel level) {
-        if (configs.own().containsKey(key.key) && !metadata.featureLevel().includes(level)) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "%s needs feature level %d. First upgrade and start all nodes"
-                            .formatted(key.key, level.number()));
         }
     }
 

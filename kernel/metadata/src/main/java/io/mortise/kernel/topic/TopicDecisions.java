@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -153,7 +152,6 @@ final class TopicDecisions {
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
         LinkRules.checkConfigs(configs);
-        checkFeatureLevel(configs);
         tierRules.checkCreation(configs, engine, spec.internal());
         checkInSyncReplicas(configs);
         List<MetadataRecord> records = new ArrayList<>(partitions + 2);
@@ -227,7 +225,6 @@ final class TopicDecisions {
         after.checkEngine(engine, engines.engines());
         after.checkCompaction();
         LinkRules.checkConfigs(after);
-        checkFeatureLevel(after);
         tierRules.checkChange(topic, before, after, engine);
         checkInSyncReplicas(after);
         List<MetadataRecord> records = new ArrayList<>();
@@ -239,13 +236,7 @@ final class TopicDecisions {
         return new Change<>(records, id);
     }
 
-    Change<TopicId> move(MetadataImage image, TopicId id, String engine, FeatureLevel level) {
-        if (!level.includes(FeatureLevel.TOPIC_MOVES)) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "moving a topic needs feature level %d. First upgrade and start all nodes"
-                            .formatted(FeatureLevel.TOPIC_MOVES.number()));
-        }
+    Change<TopicId> move(MetadataImage image, TopicId id, String engine) {
         TopicEntry topic = known(image, id);
         if (engines.engines().containsKey(engine) && !isPersistent(engine)) {
             throw new RefusedException(
@@ -359,11 +350,5 @@ final class TopicDecisions {
 
     private static String shortened(String name) {
         return name.length() <= 300 ? name : name.substring(0, 300) + "...";
-    }
-
-    private void checkFeatureLevel(TopicConfigs configs) {
-        tierRules.requireLevel(
-                configs, TopicConfigKey.MESSAGE_PUBLISHER_ENABLE, FeatureLevel.JOURNAL_GROUPS);
-        tierRules.requireLevel(configs, TopicConfigKey.LINK_OWNER, FeatureLevel.LINKS);
     }
 }

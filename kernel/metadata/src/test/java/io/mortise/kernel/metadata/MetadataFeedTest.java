@@ -58,16 +58,14 @@ final class MetadataFeedTest {
         var random = new Random(1);
         var uplink = new Uplink(near.eventLoop());
         var followed = new FollowedMetadataLog(uplink);
-        var stream = new NodeStream(near, () -> true, FeatureLevel.LATEST::number);
+        var stream = new NodeStream(near, () -> true);
         active = Metadata.open(new DelayedLog(), scheduler, random);
         var _ = active.raiseFeatureLevel(FeatureLevel.LATEST);
         run(3);
         node = Metadata.open(followed, scheduler, random);
         followed.follow(stream);
         uplink.use(stream);
-        var _ =
-                new MetadataFeed(
-                        active, new NodeStream(far, () -> true, FeatureLevel.LATEST::number));
+        var _ = new MetadataFeed(active, new NodeStream(far, () -> true));
         run(2);
     }
 

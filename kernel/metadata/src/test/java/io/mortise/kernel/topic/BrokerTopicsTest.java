@@ -5,11 +5,9 @@ package io.mortise.kernel.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
-import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.Shards;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
@@ -30,8 +28,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -96,43 +92,6 @@ final class BrokerTopicsTest {
         assertThat(topics.all(TENANT)).containsExactly(topic);
         assertThat(host.told).containsExactly("open factory-0 epoch 0", "open factory-1 epoch 0");
         assertThat(topic.id().uuid().version()).isEqualTo(4);
-    }
-
-    @Test
-    void storingThePublisherAndMovingNeedTheirFeatureLevels() throws Exception {
-        topics.close();
-        metadata.close();
-        var local = new LocalMetadataLog(files, "member", 1 << 20);
-        InvocationHandler asMember =
-                (_, method, arguments) ->
-                        method.getName().equals("isOfClusterMember")
-                                ? true
-                                : method.invoke(local, arguments);
-        var log =
-                (MetadataLog)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {MetadataLog.class},
-                                asMember);
-        metadata = Metadata.open(log, scheduler, new Random(3));
-        topics =
-                new BrokerTopics(
-                        metadata, TopicPolicy.DEFAULT, () -> ENGINES, host, 7, new Random(9));
-        await(metadata.raiseFeatureLevel(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS));
-        Map<String, String> configs = Map.of("message.publisher.enable", "true");
-        Topic topic = await(topics.create(spec("old", 1, Map.of())));
-
-        assertThatThrownBy(() -> await(topics.create(spec("new", 1, configs))))
-                .hasMessageContaining("message.publisher.enable needs feature level 11");
-        assertThatThrownBy(() -> await(topics.alterConfig(topic.id(), new HashMap<>(configs))))
-                .hasMessageContaining("message.publisher.enable needs feature level 11");
-
-        await(metadata.raiseFeatureLevel(FeatureLevel.JOURNAL_GROUPS));
-        assertThatThrownBy(() -> await(topics.move(topic.id(), "segment")))
-                .hasMessageContaining("moving a topic needs feature level 18");
-        assertThat(await(topics.create(spec("new", 1, configs))).configs()).isEqualTo(configs);
-        assertThatThrownBy(() -> await(topics.create(spec("copy", 1, Map.of("link.owner", "")))))
-                .hasMessageContaining("link.owner needs feature level 22");
     }
 
     @Test

@@ -162,16 +162,7 @@ public final class AccessRules {
                 || Membership.find(image, new Principal(tenant, name, false)) != null;
     }
 
-    /** Throws a {@link RefusedException} if some node of the cluster could not read the rule. */
-    public void checkSupported(AccessRule rule) {
-        if (rule.isForGroup() || rule.refersToUserName()) {
-            Memberships.requireLevel(
-                    metadata, "a rule for a group or with " + AccessRule.USER_NAME);
-        }
-    }
-
     private RulePut record(AccessRule rule) {
-        checkSupported(rule);
         return new RulePut(
                 rule.id(),
                 rule.tenant().name(),

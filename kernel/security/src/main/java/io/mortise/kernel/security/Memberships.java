@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -57,20 +56,6 @@ public final class Memberships {
     Memberships(Metadata metadata, int maxExternal) {
         this.metadata = metadata;
         this.limits = new MembershipLimits(maxExternal);
-    }
-
-    /** Throws a {@link RefusedException} if some node of the cluster does not know groups. */
-    static void requireLevel(Metadata metadata, String what) {
-        if (!isSupported(metadata)) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "%s needs feature level %d: upgrade all nodes of the cluster"
-                            .formatted(what, FeatureLevel.TENANTS_GROUPS_AND_QUOTAS.number()));
-        }
-    }
-
-    private static boolean isSupported(Metadata metadata) {
-        return metadata.featureLevel().includes(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS);
     }
 
     /** Returns the sorted groups of a user. */
@@ -132,9 +117,6 @@ public final class Memberships {
      * @throws RefusedException if {@link #assign} would refuse them for every user
      */
     public Set<String> check(Collection<String> groups) {
-        if (!groups.isEmpty()) {
-            requireLevel(metadata, "a user with groups");
-        }
         try {
             return GroupNames.copyOf(groups);
         } catch (IllegalArgumentException e) {
@@ -171,10 +153,7 @@ public final class Memberships {
      */
     @Nullable Membership required(Admission admission, String source, boolean evenIfEmpty) {
         Principal user = admission.principal();
-        boolean needed =
-                !admission.groups().isEmpty()
-                        || index.containsKey(user)
-                        || (evenIfEmpty && isSupported(metadata));
+        boolean needed = !admission.groups().isEmpty() || index.containsKey(user) || evenIfEmpty;
         return needed && !user.anonymous() && !isStored(metadata.image(), user)
                 ? Membership.of(admission.groups(), source)
                 : null;
@@ -204,7 +183,6 @@ public final class Memberships {
 
     private List<MetadataRecord> ofLogin(
             MetadataImage image, Principal user, Membership membership) {
-        requireLevel(metadata, "a login with groups");
         // The index lacks the other commands of this batch, so a batch can exceed the limit.
         if (Membership.find(image, user) == null) {
             limits.requireRoom(user.tenant());

@@ -3,7 +3,6 @@
 package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.Quantity;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -37,15 +36,6 @@ public enum QuotaKey {
     /** Returns the name in the API and in the stored definition. */
     public String text() {
         return text;
-    }
-
-    /** Returns the lowest feature level at which every node enforces this quota. */
-    FeatureLevel level() {
-        return switch (this) {
-            case PUBLISH_RATE, CONSUME_RATE, CONNECTIONS, PARTITIONS, STORED_BYTES ->
-                    FeatureLevel.TENANTS_GROUPS_AND_QUOTAS;
-            case SESSIONS, RETAINED_MESSAGES, RETAINED_BYTES, DELAYED_BYTES -> FeatureLevel.PACKS;
-        };
     }
 
     /** Returns the quota with a name, or throws a {@link RefusedException}. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -100,7 +99,6 @@ public final class Tenants {
                         return new Change<>(List.of(), false);
                     }
                     checkNew(image, tenant.id());
-                    checkLevel(tenant);
                     var put = new DefinitionPut(OWNER, tenant.id().name(), tenant.text());
                     return new Change<>(List.of(put), true);
                 });
@@ -123,7 +121,6 @@ public final class Tenants {
                                         .formatted(id));
                     }
                     Tenant after = before.with(changes);
-                    checkLevel(after);
                     return after.equals(before)
                             ? new Change<>(List.of(), false)
                             : new Change<>(
@@ -132,29 +129,11 @@ public final class Tenants {
                 });
     }
 
-    /** Refuses a quota that a node of an earlier release would ignore. */
-    private void checkLevel(Tenant tenant) {
-        for (QuotaKey key : tenant.quotas().keySet()) {
-            if (!metadata.featureLevel().includes(key.level())) {
-                throw new RefusedException(
-                        Reason.UNSUPPORTED,
-                        "the quota '%s' needs feature level %d. First upgrade and start all members"
-                                .formatted(key.text(), key.level().number()));
-            }
-        }
-    }
-
     /** Throws a {@link RefusedException} if a tenant that is not isolated cannot be created. */
     public void checkNew(MetadataImage image, TenantId id) {
-        FeatureLevel needed = FeatureLevel.TENANTS_GROUPS_AND_QUOTAS;
         if (id.equals(TenantId.DEFAULT)) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST, "the tenant 'default' always exists");
-        } else if (!metadata.featureLevel().includes(needed)) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "creating a tenant needs feature level %d. First upgrade and start all members"
-                            .formatted(needed.number()));
         } else if (isolated(image).size() >= MAX_TENANTS) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,

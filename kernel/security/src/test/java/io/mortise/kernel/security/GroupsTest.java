@@ -16,10 +16,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.config.Role;
-import io.mortise.kernel.metadata.FeatureLevel;
-import io.mortise.kernel.metadata.LocalMetadataLog;
-import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
@@ -37,14 +33,12 @@ import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
-import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -451,38 +445,6 @@ class GroupsTest extends SecurityFixture {
 
         @Override
         public void close() {}
-    }
-
-    @Test
-    void aClusterNeedsTheFeatureLevel() throws Exception {
-        var local = new LocalMetadataLog(new VolatileFileLayer(1), "metadata", 1 << 20);
-        var ofMember =
-                (MetadataLog)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {MetadataLog.class},
-                                (_, method, arguments) ->
-                                        method.getName().equals("isOfClusterMember")
-                                                ? true
-                                                : method.invoke(local, arguments));
-        metadata.close();
-        metadata = Metadata.open(ofMember, scheduler, new Random(1));
-        rules = new AccessRules(metadata);
-        becomeActive();
-        directory.groups.put("bob", Set.of());
-
-        for (Runnable change :
-                List.<Runnable>of(
-                        () -> rule(ALLOW, "Group:staff", LITERAL, "orders", READ),
-                        () -> rule(ALLOW, "User:*", LITERAL, "{user}", READ),
-                        () -> security.memberships().check(Set.of("staff")))) {
-            assertThatThrownBy(change::run).hasMessageContaining("needs feature level 8");
-        }
-        assertThat(judged("ann", "secret")).isEqualTo("NOT_READY");
-        assertThat(judged("bob", "secret")).isEqualTo("bob");
-
-        done(metadata.raiseFeatureLevel(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS));
-        assertThat(judged("ann", "secret")).isEqualTo("ann");
     }
 
     private String byCertificate(String tenant, String name) {

@@ -25,7 +25,6 @@ import io.mortise.kernel.session.LendingFrames.Connect;
 import io.mortise.kernel.session.LendingFrames.EndSession;
 import io.mortise.kernel.session.LendingFrames.Inspect;
 import io.mortise.kernel.session.LendingFrames.NumberedOpen;
-import io.mortise.kernel.session.LendingFrames.Open;
 import io.mortise.kernel.session.LendingFrames.OpenConfirmed;
 import io.mortise.kernel.session.LendingFrames.Opened;
 import io.mortise.kernel.session.LendingFrames.ReturnSession;
@@ -144,12 +143,6 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         activeHeapIsFull = full;
     }
 
-    /** Returns true if the cluster's feature level allows a kind of request. */
-    boolean supports(Op op) {
-        NodeStream current = stream;
-        return current != null && current.supports(op);
-    }
-
     @Override
     public boolean hasSubscribers(TenantId tenant, Address address) {
         return true; // A broker node does not know the subscribers of other nodes.
@@ -168,11 +161,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
             OpenCallback callback) {
         long number = lastOpen.incrementAndGet();
         Connect connect = Connect.of(request, request.will());
-        Encoded open =
-                Encoded.request(
-                        supports(Op.NUMBERED_OPEN)
-                                ? new NumberedOpen(number, connect)
-                                : new Open(connect));
+        Encoded open = Encoded.request(new NumberedOpen(number, connect));
         SessionConnection.releaseWill(request);
         Integer shard =
                 StateLog.shardIndex(StateLog.key(request.principal().tenant(), request.clientId()));

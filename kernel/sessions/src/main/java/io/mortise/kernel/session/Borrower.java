@@ -18,16 +18,12 @@ import io.mortise.kernel.session.GroupFrames.Left;
 import io.mortise.kernel.session.LendingFrames.Adopt;
 import io.mortise.kernel.session.LendingFrames.Connect;
 import io.mortise.kernel.session.LendingFrames.NumberedOpen;
-import io.mortise.kernel.session.LendingFrames.Open;
 import io.mortise.kernel.session.LendingFrames.ReturnSession;
 import io.mortise.kernel.session.SessionFrames.Answered;
 import io.mortise.kernel.session.SessionFrames.Barrier;
 import io.mortise.kernel.session.SessionFrames.Count;
 import io.mortise.kernel.session.SessionFrames.DiscardWill;
-import io.mortise.kernel.session.SessionFrames.Event;
 import io.mortise.kernel.session.SessionFrames.Numbered;
-import io.mortise.kernel.session.SessionFrames.Publish;
-import io.mortise.kernel.session.SessionFrames.Release;
 import io.mortise.kernel.session.SessionFrames.Unclaim;
 import io.mortise.kernel.session.SessionFrames.Unsettled;
 import io.mortise.kernel.session.SessionOpening.Adoption;
@@ -102,19 +98,12 @@ public final class Borrower {
                                         LentSession::openNumber, it -> it, (first, _) -> first));
         listing = true;
         next.on(
-                Op.OPEN,
-                Open::read,
-                (it, reply) -> open(mirrors, LentSession.NO_OPEN_NUMBER, it.connect(), reply));
-        next.on(
                 Op.NUMBERED_OPEN,
                 NumberedOpen::read,
                 (it, reply) -> open(mirrors, it.number(), it.connect(), reply));
         next.on(Op.ADOPT, Adopt::read, this::adopt);
         next.on(Signal.LISTED, _ -> endUnlisted());
         on(Op.NUMBERED, Numbered::read, LentSession::applyOnce);
-        on(Op.PUBLISH, Publish::read, LentSession::apply);
-        on(Op.RELEASE_ID, Release::read, LentSession::apply);
-        on(Op.EVENT, Event::read, LentSession::apply);
         on(
                 Op.BARRIER,
                 Barrier::read,

@@ -83,23 +83,6 @@ final class LendingFrames {
         }
     }
 
-    /** Opens a session. A repetition counts as another connection. */
-    record Open(Connect connect) implements Request {
-        static Open read(ByteBuf in) {
-            return new Open(Connect.read(in));
-        }
-
-        @Override
-        public Op op() {
-            return Op.OPEN;
-        }
-
-        @Override
-        public void write(ByteBuf out) {
-            connect.write(out);
-        }
-    }
-
     /** Opens a session once. The node numbers these requests from 1. */
     record NumberedOpen(long number, Connect connect) implements Request {
         static NumberedOpen read(ByteBuf in) {
@@ -117,7 +100,7 @@ final class LendingFrames {
         }
     }
 
-    /** The response to both kinds of opening. The stored session is null unless it is resumed. */
+    /** The response to an opening. The stored session is null unless it is resumed. */
     record Opened(long session, boolean kept, long incarnation, @Nullable StoredSession stored)
             implements Body {
         static Opened read(ByteBuf in) {

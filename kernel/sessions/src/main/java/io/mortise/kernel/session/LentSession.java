@@ -255,7 +255,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         }
     }
 
-    void apply(Change change, Reply reply) {
+    private void apply(Change change, Reply reply) {
         switch (change) {
             case Publish publish -> publish(publish, reply);
             case Release release -> releaseIdentifier(release.identifier(), reply);

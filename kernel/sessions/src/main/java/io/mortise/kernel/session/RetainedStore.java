@@ -140,11 +140,6 @@ final class RetainedStore implements RetainedSink {
     }
 
     @Override
-    public boolean retainsDelayed() {
-        return metadata.retainsDelayed();
-    }
-
-    @Override
     public Copy placed(
             Message message,
             Topic topic,

@@ -37,16 +37,6 @@ public interface SessionMetadata {
                 public boolean isIsolated(TenantId tenant) {
                     return false;
                 }
-
-                @Override
-                public boolean storesFilterForms() {
-                    return true;
-                }
-
-                @Override
-                public boolean retainsDelayed() {
-                    return true;
-                }
             };
 
     /** Returns the rules that allow or deny a user to read topics. */
@@ -70,10 +60,4 @@ public interface SessionMetadata {
 
     /** Returns true for a tenant that was created with {@code tenant create}. */
     boolean isIsolated(TenantId tenant);
-
-    /** Returns true if the feature level allows storing {@link FilterForms}. */
-    boolean storesFilterForms();
-
-    /** Returns true if the feature level allows delayed messages with the retain flag. */
-    boolean retainsDelayed();
 }

@@ -169,7 +169,7 @@ final class SessionRequests {
     }
 
     private Request withNumber(long number, SessionFrame request) {
-        if (!(request instanceof Change change) || !node.supports(Op.NUMBERED)) {
+        if (!(request instanceof Change change)) {
             return request;
         }
         Call oldest = sent.isEmpty() ? unsent.peek() : sent.element();

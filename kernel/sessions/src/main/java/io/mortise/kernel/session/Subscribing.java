@@ -56,7 +56,6 @@ final class Subscribing {
     private final SessionBackend backend;
     private final SessionHost host;
     private final SharedTables tables;
-    private final SessionMetadata metadata;
     private final ExclusiveSubscriptions exclusive;
 
     /**
@@ -87,7 +86,6 @@ final class Subscribing {
         this.backend = backend;
         this.host = host;
         this.tables = host.tables();
-        this.metadata = host.metadata();
         this.exclusive = new ExclusiveSubscriptions(backend, noted);
         this.noted = noted.isEmpty() ? Collections.emptyMap() : HashMap.newHashMap(noted.size());
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
@@ -436,11 +434,7 @@ final class Subscribing {
 
     private void setForms(AddressFilter filter, int forms, Journal.Confirmation then) {
         session.filterForms().put(filter.text(), forms);
-        if (metadata.storesFilterForms()) {
-            journal.note(SessionEvents.forms(filter.text(), forms), then);
-        } else {
-            session.context().turn.loop().execute(() -> then.completed(null));
-        }
+        journal.note(SessionEvents.forms(filter.text(), forms), then);
     }
 
     /** Ends the subscriptions for which no other request remains. */

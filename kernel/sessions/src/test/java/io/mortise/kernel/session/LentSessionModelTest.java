@@ -12,7 +12,7 @@ import io.mortise.spi.testing.FakeScheduler;
 class LentSessionModelTest extends SessionModelSuite {
     @Override
     World world(int seed) {
-        return super.world(seed).withBrokerNode(Integer.MAX_VALUE);
+        return super.world(seed).withBrokerNode();
     }
 
     @Override

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
@@ -29,7 +28,7 @@ import java.util.stream.IntStream;
 
 /** Single faults and limits of the sessions on a broker node. */
 class LentSessionTest {
-    private final World world = new World(1).withBrokerNode(Integer.MAX_VALUE);
+    private final World world = new World(1).withBrokerNode();
     private final SimulatedBrokerNode node = world.node();
 
     private MemoryPartition topic(String name) {
@@ -194,22 +193,6 @@ class LentSessionTest {
 
         lending.adopted();
         assertThat(lending.admit()).isNull();
-    }
-
-    @Test
-    void beforeTheLevelRisesARepeatedPublishIsStillAnswered() {
-        var older = new World(1).withBrokerNode(Op.NUMBERED.featureLevel() - 1);
-        Client reader = older.subscribed("reader", "t/#", 1);
-        Client sender = older.connected("sender");
-        older.node().link().up.hold();
-        sender.publish("t/a", "kept", 1);
-        older.run(20);
-
-        older.node().reconnect();
-
-        older.run(50);
-        assertThat(sender.answered).isOne();
-        assertThat(reader.payloads()).containsExactly("kept");
     }
 
     @Test

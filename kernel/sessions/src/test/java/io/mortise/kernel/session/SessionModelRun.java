@@ -6,7 +6,6 @@ package io.mortise.kernel.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.ModelTransactions;
-import io.mortise.kernel.link.Op;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Session.End;
@@ -159,7 +158,7 @@ final class SessionModelRun {
         world.run(1);
         abandoned.giveUp();
         Client moved = world.connectedDirectly(id);
-        if (random.nextBoolean() && link.node.supports(Op.CONFIRM_OPEN)) {
+        if (random.nextBoolean()) {
             link.up.resume();
         } else {
             node.reconnect();

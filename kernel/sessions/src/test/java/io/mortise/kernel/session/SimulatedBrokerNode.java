@@ -36,7 +36,6 @@ final class SimulatedBrokerNode {
     final List<Loop> loops = List.of(new Loop(), new Loop());
 
     private final World world;
-    private final int featureLevel;
     private final MemoryTopics topics;
     private final Uplink uplink;
     private final Mirrors mirrors;
@@ -65,9 +64,8 @@ final class SimulatedBrokerNode {
         }
     }
 
-    SimulatedBrokerNode(World world, int featureLevel) {
+    SimulatedBrokerNode(World world) {
         this.world = world;
-        this.featureLevel = featureLevel;
         this.scheduler = new SurvivingScheduler(world.clock, world.scheduler);
         this.topics = new MemoryTopics(scheduler);
         DeliveryServices services = world.newServices(topics, scheduler, new VolatileFileLayer());
@@ -103,7 +101,7 @@ final class SimulatedBrokerNode {
             closeNodeEnd(link);
             link.active.close();
         }
-        var next = new SimulatedLink(scheduler, world.scheduler, world.random, featureLevel);
+        var next = new SimulatedLink(scheduler, world.scheduler, world.random);
         link = next;
         next.node.on(
                 Op.METADATA,

@@ -127,12 +127,12 @@ final class SimulatedLink {
         }
     }
 
-    SimulatedLink(Scheduler nodeTasks, Scheduler activeTasks, Random random, int featureLevel) {
+    SimulatedLink(Scheduler nodeTasks, Scheduler activeTasks, Random random) {
         var near = new ScheduledChannel(nodeTasks);
         var far = new ScheduledChannel(activeTasks);
         this.up = new Direction(near, far, activeTasks, random);
         this.down = new Direction(far, near, nodeTasks, random);
-        this.node = new NodeStream(near, () -> true, () -> featureLevel);
-        this.active = new NodeStream(far, () -> true, () -> featureLevel);
+        this.node = new NodeStream(near, () -> true);
+        this.active = new NodeStream(far, () -> true);
     }
 }

@@ -88,7 +88,7 @@ class StorageQuotaTest {
     @ValueSource(booleans = {false, true})
     void aSessionRefusesAllButRetransmissionsAndDeletions(boolean onBrokerNode) {
         if (onBrokerNode) {
-            world.withBrokerNode(Integer.MAX_VALUE);
+            world.withBrokerNode();
         }
         Client subscriber = subscriber();
         Session session = world.connected("device").session();
@@ -113,7 +113,7 @@ class StorageQuotaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eitherNodeRefusesBeforeTheOtherKnows(boolean brokerNodeKnows) {
-        world.withBrokerNode(Integer.MAX_VALUE);
+        world.withBrokerNode();
         Client subscriber = subscriber();
         Session session = world.connected("device").session();
         world.storageIsFull = !brokerNodeKnows;

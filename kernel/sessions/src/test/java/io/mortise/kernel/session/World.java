@@ -141,8 +141,8 @@ final class World {
     }
 
     /** Adds a broker node. The active node restarts, as it does not take registrations. */
-    World withBrokerNode(int featureLevel) {
-        node = new SimulatedBrokerNode(this, featureLevel);
+    World withBrokerNode() {
+        node = new SimulatedBrokerNode(this);
         crash();
         return this;
     }

@@ -245,9 +245,6 @@ public final class ConnectorRuntime implements AutoCloseable {
         if (!(connector instanceof SinkConnector || connector instanceof SourceConnector)) {
             throw LocalTasks.unsupported(connector);
         }
-        if (connector instanceof LinkConnector) {
-            LinkRules.requireLevel(metadata.featureLevel());
-        }
         return connector;
     }
 

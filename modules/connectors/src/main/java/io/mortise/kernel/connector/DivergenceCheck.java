@@ -56,9 +56,7 @@ final class DivergenceCheck {
     DivergenceCheck(TaskGroup group, List<Partition> partitions) {
         this.store = new SinkPositions(group);
         this.services = group.services();
-        if (group.storesLeaderEpochs()) {
-            partitions.forEach(it -> epochs.put(it, it.leaderEpoch()));
-        }
+        partitions.forEach(it -> epochs.put(it, it.leaderEpoch()));
     }
 
     /** Returns the leader epochs that {@link #requireSameEpochs} enforces. */

@@ -41,7 +41,7 @@ final class ExportNotes {
     /** Stores the offsets that have changed. Blocks. */
     void store() throws InterruptedException {
         pending.putAll(backlog.takeChanges());
-        if (!pending.isEmpty() && group.storesLeaderEpochs()) {
+        if (!pending.isEmpty()) {
             try {
                 TaskGroup.await(new SinkPositions(group).noteExported(pending));
                 pending.clear();

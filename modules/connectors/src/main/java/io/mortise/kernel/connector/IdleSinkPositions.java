@@ -48,7 +48,6 @@ final class IdleSinkPositions {
 
     private boolean hasExportLimits() {
         return !keptThere()
-                && group.storesLeaderEpochs()
                 && connector.recordIdentity(group.settings().connector()) == RecordIdentity.OFFSET;
     }
 
@@ -117,7 +116,7 @@ final class IdleSinkPositions {
                 () -> {
                     long epoch = group.context(0).epoch();
                     var positions = new SinkPositions(group);
-                    if (keptThere() && group.storesLeaderEpochs()) {
+                    if (keptThere()) {
                         TaskGroup.await(positions.noteEpochs(next));
                         TaskGroup.await(positions.noteExported(next));
                     }

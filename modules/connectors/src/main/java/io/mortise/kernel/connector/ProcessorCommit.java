@@ -5,7 +5,6 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
 import io.mortise.kernel.metadata.ConnectorDefinition;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -99,13 +98,6 @@ final class ProcessorCommit implements AutoCloseable {
      * Returns to the last commit. Afterwards the task's stored positions are those of that commit.
      */
     void recover() throws InterruptedException {
-        if (group.hasState() && !group.featureLevel().includes(FeatureLevel.MEMBERSHIP)) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "a processor with state needs feature level "
-                            + FeatureLevel.MEMBERSHIP.number()
-                            + ": upgrade all nodes of the cluster");
-        }
         output.take();
         output.takePreferred();
         output.takeIncrements();

@@ -3,7 +3,6 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Output;
@@ -227,12 +226,6 @@ final class ProcessorState implements AutoCloseable {
     /** Writes the changes to the chunks, and moves any inline entries there. */
     private void applyChunked(ChunkedState target, Map<String, @Nullable String> stored)
             throws InterruptedException {
-        if (!group.featureLevel().includes(FeatureLevel.CHUNKED_STATE)) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "a state above %d bytes needs feature level %d: upgrade all nodes of the cluster"
-                            .formatted(MAX_INLINE_BYTES, FeatureLevel.CHUNKED_STATE.number()));
-        }
         inline.forEach(
                 (key, value) -> {
                     stored.put(inlineKey(key), null);
@@ -257,7 +250,7 @@ final class ProcessorState implements AutoCloseable {
         if (maxBytes > Output.MAX_STATE_BYTES) {
             memory.resize(heapBytes);
         } else {
-            memory.charge(heapBytes); // Release 0.7.0 admits every state within the default limit.
+            memory.charge(heapBytes); // A state within the default limit is never refused.
         }
     }
 

@@ -232,7 +232,6 @@ final class SinkWork implements TaskThread.Work {
     }
 
     private void carry(List<Partition> partitions) throws Exception {
-        boolean storedEpochs = group.storesLeaderEpochs();
         Replay replay = progress.replay();
         List<Partition> replayed = replay == null ? List.of() : replay.partitions();
         Map<SinkPartition, LogPosition> positions = begin(partitions, replayed);
@@ -250,8 +249,7 @@ final class SinkWork implements TaskThread.Work {
             while (!thread.stopping()
                     && opened.gap() == null
                     && progress.replay() == replay
-                    && isAll(partitions)
-                    && (divergence == null || storedEpochs == group.storesLeaderEpochs())) {
+                    && isAll(partitions)) {
                 SinkBatch batch = gather();
                 long gatheredNanos = context.plugin().clock().nanoTime();
                 if (!tables.catchUp(opened.all(), thread, progress)) {

@@ -157,14 +157,6 @@ final class TaskGroup implements AutoCloseable {
         return new SinkTopics(definition, settings.broker(), services.topics());
     }
 
-    /**
-     * Returns true if every node maintains the epochs of {@link DivergenceCheck}. An older node
-     * would export records without updating them, which would look like a loss.
-     */
-    boolean storesLeaderEpochs() {
-        return featureLevel().includes(FeatureLevel.SINK_EPOCHS);
-    }
-
     FeatureLevel featureLevel() {
         return featureLevel.get();
     }

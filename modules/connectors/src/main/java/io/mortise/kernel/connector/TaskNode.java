@@ -282,9 +282,7 @@ public final class TaskNode implements AutoCloseable {
         if (stream == null || stream.isClosed() || !serving.getAsBoolean()) {
             return;
         }
-        if (!stream.supports(Op.TASK)) {
-            warn("not all nodes of the cluster have been upgraded");
-        } else if (unjoined.compareAndSet(stream, null)) {
+        if (unjoined.compareAndSet(stream, null)) {
             stream.call(
                     TaskFrame.of(0, new TaskMessage.Join()),
                     (_, refusal) -> {

@@ -7,14 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
-import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
@@ -44,7 +42,6 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topics.TopicSpec;
-import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.plugin.Metrics;
@@ -76,7 +73,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -256,20 +252,6 @@ final class ConnectorNode implements AutoCloseable {
                         PLUGIN,
                         provider,
                         new Plugin(clock, scheduler, new Random(2), new TestMetrics()));
-    }
-
-    /** Creates the task group of a stored connector, as a cluster at a feature level would. */
-    TaskGroup group(String name, Connector connector, Supplier<FeatureLevel> level) {
-        ConnectorDefinition definition = metadata.image().connectors().find(name);
-        return new TaskGroup(
-                definition,
-                connector,
-                new ConnectorSettings(secrets).check(connector, definition.settings()),
-                new Plugin(clock, scheduler, new Random(2), new TestMetrics()),
-                connectorServices,
-                backend(definition),
-                level,
-                () -> {});
     }
 
     /** Returns a write that leaves its transaction open. */

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
@@ -28,7 +27,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -179,27 +177,6 @@ class LargeStateTest {
         processor.beforeRecord = (_, output) -> output.setState("k", "x".repeat(9 << 20));
         node.append("in", 0, "1");
         assertThat(node.await("p", State.FAILED).lastError()).contains("one entry", "8388608");
-    }
-
-    @Test
-    void waitsUntilAllNodesCanReadChunks() throws InterruptedException {
-        pause();
-        var level = new AtomicReference<>(FeatureLevel.JOURNAL_GROUPS);
-        try (TaskGroup group = node.group("p", processor, level::get);
-                var state = new ProcessorState(group, processor)) {
-            state.load(group.backend().epoch("p"));
-            block(1).forEach(state::set);
-            assertThat(state.applyChanges().keySet()).doesNotContain("/chunks");
-            block(2).forEach(state::set);
-            assertThatThrownBy(state::applyChanges).hasMessageContaining("feature level 12");
-            assertThat(node.positions.heapBytes()).isLessThan(1_000);
-
-            level.set(FeatureLevel.CHUNKED_STATE);
-            state.load(group.backend().epoch("p"));
-            block(1).forEach(state::set);
-            block(2).forEach(state::set);
-            assertThat(state.applyChanges()).containsKey("/chunks");
-        }
     }
 
     @Test

@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.ingest.IngestFrames.StoreState;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.PluginEnvironment;
@@ -21,7 +20,6 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -64,10 +62,6 @@ final class NodeLanes {
 
     private void announce(NodeStream stream) {
         if (stream.isClosed()) {
-            return;
-        }
-        if (!stream.supports(Op.APPEND)) {
-            var _ = stream.loop().schedule(() -> announce(stream), 1, TimeUnit.SECONDS);
             return;
         }
         stream.call(

@@ -18,9 +18,8 @@ import java.util.Map;
  * @param record what the group must store about the members before it takes packs
  * @param packsFrom no stub names a pack of a lower epoch
  * @param spared the epochs whose ledgers must stay nevertheless
- * @param releasedBelow the offset below which a spared ledger's packs can go, by its epoch. Null
- *     from 0.8.0
- * @param members the present members. Null from 0.8.0
+ * @param releasedBelow the offset below which a spared ledger's packs can go, by its epoch, or null
+ * @param members the present members, or null unless the report is from a registered leader
  */
 record GroupOrders(
         Outcome outcome,

@@ -97,6 +97,13 @@ final class GroupRegistrar {
         if (leader == null || (known != null && known.stage() == JournalGroup.Stage.REMOVED)) {
             return List.of();
         }
+        if (leader.maxFeatureLevel() < FeatureLevel.MINIMUM.number()) {
+            throw refusal(
+                    number,
+                    "has a node with a release before "
+                            + FeatureLevel.MINIMUM_RELEASE
+                            + ". Upgrade its nodes");
+        }
         if (known == null) {
             requireRoom(image, number);
             cluster.requireFeature(Features.JOURNAL, "journal group " + number + " cannot join");
@@ -153,13 +160,6 @@ final class GroupRegistrar {
                     number,
                     "needs an object store. Add the section remoteStorage to the members and the"
                             + " broker nodes");
-        }
-        if (!image.featureLevel().includes(FeatureLevel.JOURNAL_GROUPS)) {
-            throw refusal(
-                    number,
-                    "needs feature level "
-                            + FeatureLevel.JOURNAL_GROUPS.number()
-                            + ". First upgrade and start all members and broker nodes");
         }
         if (JournalGroup.present(image).size() >= MAX_GROUPS) {
             throw refusal(number, "would exceed the limit of " + MAX_GROUPS + " groups");

@@ -27,7 +27,6 @@ record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
      *     Long#MAX_VALUE}
      * @param full describes a full disk, or is null
      * @param commitMillis the duration of its recent commits, or null if there are none
-     * @param space null if the leader runs 0.8.0
      */
     record Leader(
             int nodeId,
@@ -41,14 +40,14 @@ record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
             @Nullable String full,
             boolean takesPacks,
             @Nullable Long commitMillis,
-            @Nullable Space space) {
+            Space space) {
         /** Returns true if the ledgers have more than half of the space that they can have. */
         boolean isShortOfSpace() {
-            return full != null || space == null || bytes > space.freeBytes;
+            return full != null || bytes > space.freeBytes;
         }
 
         long sparedBytes() {
-            return space == null ? 0 : space.sparedBytes;
+            return space.sparedBytes;
         }
     }
 

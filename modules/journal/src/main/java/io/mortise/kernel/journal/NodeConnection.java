@@ -11,7 +11,6 @@ import io.mortise.kernel.journal.JournalFrames.NodeState;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Request;
 import io.mortise.kernel.link.Signal;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.remote.RecentLatency;
 import io.mortise.spi.Reason;
@@ -129,12 +128,7 @@ final class NodeConnection {
                                             connecting = false;
                                             silentTicks = 0;
                                             if (channel != null) {
-                                                use(
-                                                        new NodeStream(
-                                                                channel,
-                                                                () -> true,
-                                                                FeatureLevel.JOURNAL_GROUPS
-                                                                        ::number));
+                                                use(new NodeStream(channel, () -> true));
                                             }
                                             firstAttempt.complete(true);
                                         },

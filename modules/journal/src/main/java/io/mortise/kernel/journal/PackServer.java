@@ -16,7 +16,6 @@ import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.listener.DedicatedLoop;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
@@ -101,7 +100,7 @@ final class PackServer implements AutoCloseable {
     }
 
     private void serve(Channel channel) {
-        var stream = new NodeStream(channel, () -> true, FeatureLevel.JOURNAL_GROUPS::number);
+        var stream = new NodeStream(channel, () -> true);
         streams.add(stream);
         stream.onClose(() -> streams.remove(stream));
         stream.on(

@@ -116,9 +116,6 @@ final class SettledPacks {
 
     /** Returns the marks that the new floors allow. */
     private synchronized Map<Ledger, Long> raiseFloors(int group, GroupReport.Leader leader) {
-        if (leader.space() == null) {
-            return Map.of();
-        }
         var now = new Ends(leader.space().ledgerEnds(), clock.nanoTime());
         Ends earlier = reported.computeIfAbsent(group, _ -> now);
         if (leader.full() == null

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.remote;
 
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -94,8 +93,7 @@ public final class TierService implements AutoCloseable {
     }
 
     private boolean isReady() {
-        return environment.owner().isRecovered()
-                && access.metadata().featureLevel().includes(FeatureLevel.REMOTE_STORAGE);
+        return environment.owner().isRecovered();
     }
 
     private void tick() {

@@ -53,9 +53,6 @@ final class KafkaSourceTask implements SourceTask {
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int NO_EPOCH = -1;
 
-    /** The feature level from which all nodes read a position with a leader epoch. */
-    private static final int EPOCH_LEVEL = 5;
-
     private final TaskContext context;
     private final Settings settings;
     private final Pattern pattern;
@@ -97,8 +94,8 @@ final class KafkaSourceTask implements SourceTask {
                     parts.length < 3 ? NO_EPOCH : Integer.parseInt(parts[2]));
         }
 
-        String text(boolean withEpoch) {
-            return withEpoch && leaderEpoch != NO_EPOCH
+        String text() {
+            return leaderEpoch != NO_EPOCH
                     ? offset + " " + topicId + " " + leaderEpoch
                     : (offset + " " + topicId).strip();
         }
@@ -243,8 +240,7 @@ final class KafkaSourceTask implements SourceTask {
 
     private SourcePosition move(TopicPartition partition, Position position) {
         next.put(partition, position);
-        return new SourcePosition(
-                partition.toString(), position.text(context.featureLevel() >= EPOCH_LEVEL));
+        return new SourcePosition(partition.toString(), position.text());
     }
 
     private boolean wanted(String topic) {

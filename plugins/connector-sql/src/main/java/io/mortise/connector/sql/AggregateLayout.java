@@ -78,9 +78,9 @@ final class AggregateLayout {
         return indexes[aggregate];
     }
 
-    /** Adds the layout to the state, as soon as all nodes can read it. */
+    /** Adds the layout to the state, unless it is there. */
     void store() {
-        if (!stored && state.allowsExtendedFormat()) {
+        if (!stored) {
             state.replace(null, entry);
             stored = true;
         }

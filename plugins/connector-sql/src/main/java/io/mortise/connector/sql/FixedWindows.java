@@ -89,9 +89,7 @@ final class FixedWindows implements OpenWindows {
         List<Partial> row = aggregation.single(input, timeMillis);
         long last = spec.lastStart(timeMillis);
         // An advance that began in single windows stays there, so an upgrade adds no entries.
-        if (spec.hasPanes()
-                && state.allowsExtendedFormat()
-                && !spans.containsKey(new Span(last, last))) {
+        if (spec.hasPanes() && !spans.containsKey(new Span(last, last))) {
             if (aggregation.mayBeIncomparable(row)) {
                 requireFit(key, row, firstOpen, timeMillis);
             }

@@ -17,8 +17,6 @@ import java.util.List;
  * and how to undo the changes of a record that is rejected halfway.
  */
 final class QueryState {
-    /** The feature level at which all nodes read more than the watermark and single windows. */
-    static final int EXTENDED_FORMAT_LEVEL = 12;
 
     /** Leaves room for the watermark and the broker's own entries. */
     private static final int RESERVED_BYTES = 1_024;
@@ -33,7 +31,6 @@ final class QueryState {
     private final long maxBytes;
     private final List<@Nullable Entry> unsaved = new ArrayList<>();
     private final List<Runnable> undoLog = new ArrayList<>();
-    private boolean extendedFormat;
     private long bytes = RESERVED_BYTES;
     private int entries;
     private long heapBytes;
@@ -92,11 +89,6 @@ final class QueryState {
     QueryState(TaskContext context) {
         this.context = context;
         this.maxBytes = QuerySettings.maxStateBytes(context.settings());
-        this.extendedFormat = context.featureLevel() >= EXTENDED_FORMAT_LEVEL;
-    }
-
-    boolean allowsExtendedFormat() {
-        return extendedFormat;
     }
 
     /** Counts an entry that was read from the stored state. */
@@ -196,6 +188,5 @@ final class QueryState {
             }
         }
         unsaved.clear();
-        extendedFormat = extendedFormat || context.featureLevel() >= EXTENDED_FORMAT_LEVEL;
     }
 }

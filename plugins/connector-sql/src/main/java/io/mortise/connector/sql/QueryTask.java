@@ -4,8 +4,6 @@ package io.mortise.connector.sql;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RecordProcessor;
 import io.mortise.spi.connector.Settings;
@@ -63,15 +61,6 @@ final class QueryTask extends RecordProcessor {
         stop();
         Settings settings = context.settings();
         var state = new QueryState(context);
-        if (!state.allowsExtendedFormat()
-                && (QuerySettings.isKeyed(settings, query)
-                        || QuerySettings.hasSessions(settings))) {
-            throw new RefusedException(
-                    Reason.NOT_READY,
-                    "the state of this query needs feature level "
-                            + QueryState.EXTENDED_FORMAT_LEVEL
-                            + ": upgrade all nodes of the cluster");
-        }
         Map<String, String> stored = context.output().state();
         if (query instanceof GroupQuery grouped && grouped.mayMixHistories()) {
             context.output().warn(MIXED_HISTORIES_WARNING);

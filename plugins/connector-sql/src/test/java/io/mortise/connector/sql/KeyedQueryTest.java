@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.PublisherHeaders;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
@@ -246,15 +245,6 @@ class KeyedQueryTest {
                                 .send(1, "1")
                                 .keyedResults())
                 .containsExactly("x {\"n\":2}", "all null");
-    }
-
-    @Test
-    void keyedStateWaitsUntilAllNodesCanReadIt() {
-        for (String sql : List.of(DELTA, TOTALS)) {
-            assertThatThrownBy(() -> new QueryRun(sql).olderNodes(true))
-                    .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining("upgrade all nodes");
-        }
     }
 
     @ParameterizedTest

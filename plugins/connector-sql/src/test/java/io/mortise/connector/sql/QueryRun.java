@@ -45,7 +45,6 @@ final class QueryRun implements TaskContextStub, OutputStub {
     private Map<String, String> state = Map.of();
     private List<SinkPartition> partitions = List.of(new SinkPartition("factory", 2));
     private List<SinkPartition> preferred = List.of();
-    private int featureLevel = Integer.MAX_VALUE;
     private boolean caughtUp;
     private boolean ended;
 
@@ -105,15 +104,6 @@ final class QueryRun implements TaskContextStub, OutputStub {
         return commit();
     }
 
-    /**
-     * Restarts the task in a cluster that still has nodes of release 0.7.0, or has none any more.
-     */
-    QueryRun olderNodes(boolean present) throws Exception {
-        featureLevel = present ? 8 : Integer.MAX_VALUE;
-        restart();
-        return this;
-    }
-
     /** Returns true if the broker would let an edited query start with this state. */
     boolean allowsEdit(String sql, String... more) {
         var connector = new QueryConnector();
@@ -138,11 +128,6 @@ final class QueryRun implements TaskContextStub, OutputStub {
     public byte @Nullable [] lookup(String name, String key) {
         assertThat(new QueryConnector().tables(settings)).contains(name);
         return table.get(key);
-    }
-
-    @Override
-    public int featureLevel() {
-        return featureLevel;
     }
 
     QueryRun commit() throws Exception {

@@ -21,12 +21,9 @@ class WindowStateTest {
 
     @Test
     void windowsOfRelease070ContinueBesidePanes() throws Exception {
-        var run =
-                new QueryRun(SUM, SIZE, ADVANCE, "output.value=s")
-                        .olderNodes(true)
-                        .send(4_000, "1");
-        assertThat(run.state()).containsOnlyKeys("2000[]", "3000[]", "4000[]");
-        run.olderNodes(false).send(4_000, "10").send(5_000, "100").restart();
+        var run = new QueryRun(SUM, SIZE, ADVANCE, "output.value=s");
+        run.restore(Map.of("2000[]", "[1,1]", "3000[]", "[1,1]", "4000[]", "[1,1]"));
+        run.send(4_000, "10").send(5_000, "100").restart();
         assertThat(run.state()).containsKey("p5000[]").doesNotContainKeys("p4000[]", "5000[]");
         assertThat(run.end().values("out")).containsExactly("11", "111", "111", "100");
         assertThat(run.state()).containsOnlyKeys("watermark", "layout");

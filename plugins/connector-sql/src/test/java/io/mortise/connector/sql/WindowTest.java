@@ -204,10 +204,12 @@ class WindowTest {
                         "size 10000 advance 10000 time $timestamp groups"
                                 + " level(2),>([]($payload,\"c\"),1) aggregates"
                                 + " avg([]($payload,\"c\")),last($key)");
-        var run = new QueryRun(sql, SIZE).olderNodes(true);
+        var run = new QueryRun(sql, SIZE);
         run.put(12_000, "{\"c\":1.5}");
         assertThat(run.commit().state())
-                .isEqualTo(
+                .hasSize(3)
+                .containsKey("layout")
+                .containsAllEntriesOf(
                         Map.of(
                                 "watermark",
                                 "7000",

@@ -15,6 +15,11 @@ import java.util.Collection;
 
 /** Asks the other nodes once for their roles, without answering as a node. */
 public final class ActiveNodeSearch {
+    /** The part of a status that can be read in the response of every release. */
+    private record Status(@Nullable Report report) {}
+
+    private record Report(NodeRole role) {}
+
     private ActiveNodeSearch() {}
 
     /** Returns a node that reports to be active, or null. Blocks. */
@@ -28,8 +33,10 @@ public final class ActiveNodeSearch {
                                 .exceptionally(_ -> new byte[0])
                                 .toCompletableFuture()
                                 .join();
-                NodeReport report =
-                        response.length == 0 ? null : StatusResponse.decode(response).report();
+                Report report =
+                        response.length == 0
+                                ? null
+                                : MemberJson.decode(response, Status.class).report();
                 if (report != null && report.role() == NodeRole.ACTIVE) {
                     return peer;
                 }

@@ -7,6 +7,7 @@ import io.mortise.kernel.cluster.member.DirectoryContents.Owner;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Brings this node into its cluster, and monitors the other nodes over the peer link. Thread-safe.
@@ -138,7 +140,10 @@ public final class Members implements AutoCloseable {
         return entered;
     }
 
-    /** Returns a stage that completes when this directory has been removed or replaced. */
+    /**
+     * Returns a stage that completes when this directory has been removed or replaced, or when the
+     * cluster runs a release that is too old.
+     */
     public CompletionStage<Refusal> removal() {
         return removal;
     }
@@ -163,6 +168,18 @@ public final class Members implements AutoCloseable {
     private PeerStatus status(int nodeId) {
         PeerMonitor monitor = monitors.get(nodeId);
         return monitor == null ? new PeerStatus(nodeId, false, null, 0, null) : monitor.status();
+    }
+
+    /**
+     * Returns true if a majority of the voters answers with a release that supports the minimum
+     * feature level, and no node with an older one.
+     */
+    public boolean isMajorityUpgraded() {
+        List<PeerStatus> voters =
+                peers().stream().filter(it -> known.roster().hasVoter(it.nodeId())).toList();
+        long upgraded = voters.stream().filter(it -> it.reachable() && it.report() != null).count();
+        return 2 * (upgraded + 1) > voters.size() + 1
+                && monitors.values().stream().noneMatch(PeerMonitor::isOutdated);
     }
 
     /** Returns the nodes that wait for this active node to admit them. */
@@ -212,8 +229,8 @@ public final class Members implements AutoCloseable {
         return clusterExists
                 ? "this node waits until an active node admits it. That node must reach it at "
                         + known.self().address()
-                        + ", and all nodes need release 0.7.0 or later. If a majority of the"
-                        + " members is lost, see 'mortise cluster recover --help'"
+                        + ". If a majority of the members is lost, see 'mortise cluster recover"
+                        + " --help'"
                 : "all nodes must run to found the cluster";
     }
 
@@ -270,7 +287,11 @@ public final class Members implements AutoCloseable {
             if (closed || entered.isCompletedExceptionally() || removal.isDone()) {
                 return;
             }
-            if (!known.hasEntered()) {
+            Refusal outdated = outdatedCluster();
+            if (outdated != null) {
+                entered.completeExceptionally(outdated.asException());
+                removal.complete(outdated);
+            } else if (!known.hasEntered()) {
                 tryToEnter();
             } else if (known.save()) {
                 removal.complete(
@@ -291,6 +312,26 @@ public final class Members implements AutoCloseable {
         } finally {
             writing.unlock();
         }
+    }
+
+    /**
+     * Returns a refusal if another node runs a release below the minimum, and the cluster's level
+     * still allows that. Otherwise such a node is only unreachable, and cannot stop the others.
+     */
+    private @Nullable Refusal outdatedCluster() {
+        PeerMonitor outdated =
+                monitors.values().stream().filter(PeerMonitor::isOutdated).findAny().orElse(null);
+        boolean raised =
+                Stream.concat(
+                                Stream.of(node.contents().get()),
+                                currentResponses().values().stream().map(StatusResponse::contents))
+                        .anyMatch(it -> it.featureLevel() >= FeatureLevel.MINIMUM.number());
+        return outdated == null || raised
+                ? null
+                : new Refusal(
+                        Reason.INVALID_CONFIG,
+                        "node %d runs a release before %s. Either upgrade all nodes to %2$s first, or stop all nodes and upgrade them at once"
+                                .formatted(outdated.peer().id(), FeatureLevel.MINIMUM_RELEASE));
     }
 
     private void tryToEnter() throws IOException {

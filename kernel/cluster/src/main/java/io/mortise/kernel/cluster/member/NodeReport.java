@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -19,7 +18,7 @@ import java.util.Set;
  * @param role the node's role in the cluster
  * @param term the node's current Raft term, or 0 until a leader has reached it
  * @param appliedIndex the index of the last Raft entry that the node has applied
- * @param resources the node's process and disks, or null if it has not measured them or runs 0.6.0
+ * @param resources the node's process and disks, or null if it has not measured them
  * @param fullDisk a description of the node's full disk, or null if no disk is full
  * @param damage a description of damaged records on the node, or null if none are known
  * @param copy the progress of the node's copy from another one, or null if it does not copy
@@ -29,7 +28,7 @@ import java.util.Set;
  * @param settings the settings that other nodes compare with their own
  * @param ready true if the node is active and ready to serve clients
  * @param maxFeatureLevel the highest feature level that the node supports
- * @param plugins the ids of its plugins; empty if it does not report them
+ * @param plugins the ids of its plugins
  */
 public record NodeReport(
         String version,
@@ -54,12 +53,6 @@ public record NodeReport(
         engines = Set.copyOf(engines);
         endpoints = List.copyOf(endpoints);
         settings = Map.copyOf(settings);
-        // Release 0.6.0 omits these.
-        maxFeatureLevel = Math.max(1, maxFeatureLevel);
-        plugins = Set.copyOf(Objects.requireNonNullElse(plugins, Set.of()));
-        health = Objects.requireNonNullElse(health, ReplicaHealth.GOOD);
-        inventory = Objects.requireNonNullElse(inventory, NodeInventory.UNKNOWN);
-        // Releases up to 0.8.0 omit this, and no one should wait for them.
-        standby = Objects.requireNonNullElse(standby, Standby.WARM);
+        plugins = Set.copyOf(plugins);
     }
 }

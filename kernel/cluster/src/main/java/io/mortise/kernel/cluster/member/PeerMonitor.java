@@ -8,6 +8,7 @@ import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,15 @@ final class PeerMonitor {
     private static final long UNREACHABLE_SECONDS = 2;
     private static final String NEW_DIRECTORY =
             "it has another data directory, and waits until an active node admits it. That needs a"
-                    + " majority without it, and release 0.7.0 or later on all nodes";
+                    + " majority without it";
+
+    private static final String OUTDATED =
+            "it runs a release before " + FeatureLevel.MINIMUM_RELEASE + ". Upgrade it";
+
+    /** The part of a status that can be read in the response of every release. */
+    private record Envelope(@Nullable Release report) {}
+
+    private record Release(int maxFeatureLevel) {}
 
     private final Peer peer;
     private final PeerClient client;
@@ -90,6 +99,11 @@ final class PeerMonitor {
             return;
         }
         try {
+            Release release = MemberJson.decode(json, Envelope.class).report();
+            if (release != null && release.maxFeatureLevel() < FeatureLevel.MINIMUM.number()) {
+                recordFailure(OUTDATED, true);
+                return;
+            }
             StatusResponse received = StatusResponse.decode(json);
             if (received.roster() != null) {
                 known.learn(received.roster());
@@ -171,6 +185,11 @@ final class PeerMonitor {
     /** Returns the response to the last poll, or null if that poll failed or is too long ago. */
     synchronized @Nullable StatusResponse currentResponse() {
         return failure == null && isRecent() ? response : null;
+    }
+
+    /** Returns true if the last poll found a release below the minimum feature level. */
+    synchronized boolean isOutdated() {
+        return OUTDATED.equals(failure);
     }
 
     /** Ends polling and logging, so that closing the link is not reported as a lost peer. */

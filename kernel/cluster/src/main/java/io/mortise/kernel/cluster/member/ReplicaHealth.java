@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The conditions of a node's replica that the other nodes act on. Release 0.6.0 reports none.
+ * The conditions of a node's replica that the other nodes act on.
  *
  * @param truncated true if its Raft log may lack entries that it had confirmed
  * @param fullEngines the refusal of each engine that has reached its limit, by engine

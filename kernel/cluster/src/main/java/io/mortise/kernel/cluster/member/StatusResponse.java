@@ -7,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * A node's response to a status request.
  *
- * @param peers the node's setting {@code cluster.peers}, sorted by id; empty if it has data, so
- *     that nodes of release 0.6.0 found no cluster with it
+ * @param peers the node's setting {@code cluster.peers}, sorted by id; empty if it has data
  * @param members the directory ids of the founders by node id; empty until the node has stored them
  * @param wallMillis the node's time when it responded
  * @param report the node's report, or null if it could not create one
@@ -34,7 +32,6 @@ record StatusResponse(
     StatusResponse {
         peers = List.copyOf(peers);
         members = Map.copyOf(members);
-        contents = Objects.requireNonNullElse(contents, DirectoryContents.EMPTY);
         if (!MemberStore.isDirectoryId(directoryId)
                 || !members.values().stream().allMatch(MemberStore::isDirectoryId)) {
             throw new IllegalArgumentException("invalid directory id");

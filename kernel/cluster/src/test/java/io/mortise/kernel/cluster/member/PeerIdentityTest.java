@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.peer.TestKeys;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.testing.Await;
 
@@ -47,6 +48,38 @@ final class PeerIdentityTest {
         assertThat(members).extracting(Member::directoryId).doesNotHaveDuplicates();
         assertThat(founded(nodes.get(1))).isEqualTo(members);
         assertThat(founded(nodes.get(2))).isEqualTo(members);
+    }
+
+    @Test
+    void aReleaseBelowTheMinimumStopsANodeUnlessTheLevelIsRaised() throws Exception {
+        cluster.found(root).forEach(Members::close);
+        int outdated = FeatureLevel.MINIMUM.number() - 1;
+        cluster.open(2, root.resolve("2"), () -> TestCluster.report(2, outdated));
+        Members early = cluster.open(0, root.resolve("0"));
+        assertThat(early.removal().toCompletableFuture().get(60, TimeUnit.SECONDS).message())
+                .contains("node 2 runs a release before 0.9.0", "upgrade them at once");
+        assertThat(early.isMajorityUpgraded()).isFalse();
+        early.close();
+
+        cluster.contents =
+                new DirectoryContents(
+                        DirectoryContents.Owner.MEMBER, "id", null, FeatureLevel.MINIMUM.number());
+        Members raised = cluster.open(0, root.resolve("0"));
+        awaitProblem(raised, 2, "runs a release before 0.9.0");
+        cluster.open(1, root.resolve("1"));
+        awaitReachable(raised, 1);
+        assertThat(raised.removal().toCompletableFuture()).isNotDone();
+    }
+
+    @Test
+    void aMajorityIsUpgradedWithoutTheAbsentNode() throws Exception {
+        cluster.found(root).forEach(Members::close);
+        Members first = cluster.open(0, root.resolve("0"));
+        assertThat(first.isMajorityUpgraded()).isFalse();
+
+        cluster.open(1, root.resolve("1"));
+
+        Await.until("an upgraded majority", first::isMajorityUpgraded);
     }
 
     @Test

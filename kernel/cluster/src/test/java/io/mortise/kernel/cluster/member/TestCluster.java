@@ -4,6 +4,7 @@ package io.mortise.kernel.cluster.member;
 
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
@@ -44,6 +45,10 @@ final class TestCluster implements AutoCloseable {
     }
 
     static NodeReport report(int nodeId) {
+        return report(nodeId, FeatureLevel.LATEST.number());
+    }
+
+    static NodeReport report(int nodeId, int maxFeatureLevel) {
         var endpoint = new Endpoint("mqtt", "node" + nodeId, 1883);
         return new NodeReport(
                 "1.0",
@@ -59,10 +64,10 @@ final class TestCluster implements AutoCloseable {
                 List.of(endpoint),
                 Map.of("a", "b"),
                 false,
-                1,
+                maxFeatureLevel,
                 Set.of(),
                 ReplicaHealth.GOOD,
-                NodeInventory.UNKNOWN,
+                new NodeInventory("", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
                 Standby.WARM);
     }
 

@@ -130,15 +130,11 @@ public final class DelayedPublishes {
     }
 
     private @Nullable Refusal admitRetained(Placement place, Publish publish) {
-        return retained.retainsDelayed()
-                ? retained.admit(
-                        place.writer.topic().tenant(),
-                        place.address,
-                        publish.message(),
-                        publish.who().isExemptFromQuotas())
-                : new Refusal(
-                        Reason.UNSUPPORTED,
-                        "a delayed message cannot be retained until all nodes are upgraded");
+        return retained.admit(
+                place.writer.topic().tenant(),
+                place.address,
+                publish.message(),
+                publish.who().isExemptFromQuotas());
     }
 
     /**

@@ -66,11 +66,6 @@ public interface RetainedSink {
         return new Refusal(Reason.UNSUPPORTED, "states of bridges are not retained");
     }
 
-    /** Returns true if every node that may append a delayed message would retain it. */
-    default boolean retainsDelayed() {
-        return false;
-    }
-
     /** The copy of a retained message that is to be stored. */
     interface Copy {
         /**

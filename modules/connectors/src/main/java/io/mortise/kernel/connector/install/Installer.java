@@ -64,9 +64,6 @@ final class Installer {
         Installation installation = catalog.installation(entry);
         lock();
         try {
-            if (peers != null) {
-                peers.requireSharedJars();
-            }
             libraries.spare(installation.jars());
             long deadlineNanos = clock.nanoTime() + DOWNLOAD_TIMEOUT.toNanos();
             for (Jar jar : catalog.jars(entry)) {

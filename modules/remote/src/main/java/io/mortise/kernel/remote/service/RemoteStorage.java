@@ -6,7 +6,6 @@ package io.mortise.kernel.remote.service;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.RemoteStorageConfig;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.node.HostedStorageContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
@@ -125,12 +124,7 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
 
     /** Returns why no topic can be tiered, or null. */
     @Nullable String obstacle() {
-        if (store == null) {
-            return absence();
-        }
-        return environment.metadata().featureLevel().includes(FeatureLevel.REMOTE_STORAGE)
-                ? null
-                : "not all nodes of the cluster have been upgraded";
+        return store == null ? absence() : null;
     }
 
     @Override

@@ -142,8 +142,7 @@ final class CopyMarks {
     private boolean isMarkable(Key key) {
         return Addresses.isTopicOfStream(key.topic())
                 ? featureLevel.getAsInt() >= DeadLetterRights.SERIALS_LEVEL
-                : Addresses.isTopicOfExchanges(key.topic())
-                        && featureLevel.getAsInt() >= DeadLetterRights.FEATURE_LEVEL;
+                : Addresses.isTopicOfExchanges(key.topic());
     }
 
     private CompletionStage<Boolean> replace(

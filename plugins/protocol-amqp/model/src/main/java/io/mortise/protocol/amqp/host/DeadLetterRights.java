@@ -41,8 +41,6 @@ import java.util.function.Predicate;
  * <p>Methods return the reason for a refusal, or null. Not thread-safe.
  */
 public final class DeadLetterRights {
-    /** The feature level from which authors and {@link CopyMarks} are stored. */
-    static final int FEATURE_LEVEL = 17;
 
     /** The feature level from which the serials of authors and the marks of streams are stored. */
     static final int SERIALS_LEVEL = 23;
@@ -85,7 +83,7 @@ public final class DeadLetterRights {
     static DeadLetterRights ofCreator(
             ProtocolContext context, Principal user, String host, boolean needsGrants) {
         var withoutAuthor = new DeadLetterRights(context, user, host, needsGrants, null);
-        if (user.isBroker() || context.broker().featureLevel() < FEATURE_LEVEL) {
+        if (user.isBroker()) {
             return withoutAuthor;
         }
         long serial = serial(context, user);

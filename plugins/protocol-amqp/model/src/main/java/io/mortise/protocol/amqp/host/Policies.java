@@ -25,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -39,16 +38,9 @@ public final class Policies {
     private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
     private static final int MAX_TRIES = 100;
 
-    /**
-     * The feature level from which {@link Policy#keyRestricted} is stored. An earlier release could
-     * not replace or delete such a policy, because it would expect a text without the flag.
-     */
-    private static final int RESTRICTED_KEYS_LEVEL = 16;
-
     private final TenantId tenant;
     private final Definitions definitions;
     private final HostLimits limits;
-    private final IntSupplier featureLevel;
     private final Supplier<CompletionStage<Void>> applied;
     private final Map<Kind, Map<String, Entry>> all = new EnumMap<>(Kind.class);
 
@@ -88,10 +80,8 @@ public final class Policies {
             TenantId tenant,
             Definitions definitions,
             HostLimits limits,
-            IntSupplier featureLevel,
             Supplier<CompletionStage<Void>> applied) {
         this.limits = limits;
-        this.featureLevel = featureLevel;
         this.tenant = tenant;
         this.definitions = definitions;
         this.applied = applied;
@@ -196,12 +186,7 @@ public final class Policies {
      * repeated import neither lifts a restriction nor disables another user's key.
      */
     private Policy toStore(Policy policy, @Nullable Policy before) {
-        if (before != null && policy.hasSameContent(before)) {
-            return before;
-        }
-        return policy.keyRestricted() && featureLevel.getAsInt() < RESTRICTED_KEYS_LEVEL
-                ? policy.withKeyRestricted(false)
-                : policy;
+        return before != null && policy.hasSameContent(before) ? before : policy;
     }
 
     /** Applies a committed change. A null policy is a deletion. */

@@ -115,9 +115,7 @@ public final class VirtualHost {
                 new DurableTopology(tenant, name, table, definitions, transients, histories);
         this.clock = context.clock();
         this.limits = new HostLimits(name, context.broker().memory());
-        this.policies =
-                new Policies(
-                        tenant, definitions, limits, context.broker()::featureLevel, () -> applied);
+        this.policies = new Policies(tenant, definitions, limits, () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
         this.keeper = new QueueMaintenance(this, tenant, context);
         this.streams = new Streams(tenant, topics, queues);

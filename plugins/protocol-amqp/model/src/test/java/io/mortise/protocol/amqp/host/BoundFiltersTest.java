@@ -33,7 +33,7 @@ class BoundFiltersTest {
                     TENANT,
                     topics,
                     table,
-                    new CopyMarks(new MemoryDefinitions(), () -> 17),
+                    new CopyMarks(new MemoryDefinitions(), () -> 22),
                     () -> featureLevel);
     private final DeclaredQueue queue = queue(Map.of());
 

@@ -17,14 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 class PoliciesTest {
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final Policies policies = follow();
-    private int featureLevel = 16;
 
     /** Policies of a node that knows the definitions. */
     private Policies follow() {
@@ -33,7 +31,6 @@ class PoliciesTest {
                         TenantId.DEFAULT,
                         definitions,
                         new HostLimits("/", MemoryBudget.UNLIMITED),
-                        () -> featureLevel,
                         () -> CompletableFuture.completedFuture(null));
         definitions.onChange(
                 (name, text) -> StoredDefinition.read(name, text, new Follower(following)));
@@ -114,16 +111,6 @@ class PoliciesTest {
             assertThat(follow().list(Kind.POLICY)).containsExactly(policy);
         }
         assertThat(delete(Kind.POLICY, "p")).isTrue();
-    }
-
-    @Test
-    void restrictionIsNotStoredBelowItsFeatureLevel() {
-        featureLevel = 15;
-        var texts = new ArrayList<String>();
-        definitions.onChange((_, text) -> texts.add(String.valueOf(text)));
-        put(Kind.POLICY, keyPolicy("key", true));
-        assertThat(StoredDefinition.read(texts.getLast()).values())
-                .containsOnlyKeys("pattern", "apply-to", "priority", "definition");
     }
 
     private boolean delete(Kind kind, String name) {

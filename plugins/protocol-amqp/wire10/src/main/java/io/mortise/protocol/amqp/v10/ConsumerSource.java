@@ -38,9 +38,6 @@ import java.util.concurrent.CompletionStage;
 final class ConsumerSource extends QueueReader {
     private static final int SUSPICIOUS_RETURNS = 100;
 
-    /** The feature level from which every node can read the notes of messages. */
-    private static final int NOTES_FEATURE_LEVEL = 19;
-
     private final QueueConsumer consumer;
     private final boolean subscriber;
 
@@ -155,13 +152,6 @@ final class ConsumerSource extends QueueReader {
     public void annotate(long tag, FieldTable added) {
         if (added.isEmpty()) {
             return;
-        }
-        if (link().services().context().broker().featureLevel() < NOTES_FEATURE_LEVEL) {
-            throw ConditionException.notImplemented(
-                    "annotations in the outcome 'modified' before all nodes of the cluster are"
-                            + " upgraded (feature level "
-                            + NOTES_FEATURE_LEVEL
-                            + ")");
         }
         FieldTable all = annotations.getOrDefault(tag, FieldTable.EMPTY).withAll(added);
         if (!consumer.setNote(tag, AddedAnnotations.toNote(all))) {

@@ -41,9 +41,6 @@ import java.util.stream.Collectors;
 final class Handshake {
     static final int HEADER_BYTES = 8;
 
-    /** The feature level from which every node keeps the log headers of AMQP 1.0. */
-    private static final int FEATURE_LEVEL = 15;
-
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
     private static final byte[] AMQP_HEADER = {'A', 'M', 'Q', 'P', 0, 1, 0, 0};
     private static final String VIRTUAL_HOST = "vhost:";
@@ -176,12 +173,6 @@ final class Handshake {
     }
 
     void onOpen(Open open) {
-        if (services.context().broker().featureLevel() < FEATURE_LEVEL) {
-            throw ConditionException.notImplemented(
-                    "AMQP 1.0 before all nodes of the cluster are upgraded (feature level "
-                            + FEATURE_LEVEL
-                            + ")");
-        }
         if (open.getMaxFrameSize() < FrameWriter.MIN_FRAME_BYTES) {
             throw ConditionException.invalid(
                     "max-frame-size must be at least " + FrameWriter.MIN_FRAME_BYTES);

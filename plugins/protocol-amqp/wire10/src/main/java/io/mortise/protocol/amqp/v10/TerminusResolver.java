@@ -28,8 +28,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Finds or creates the node that a new link addresses, and attaches the link to it. */
 final class TerminusResolver {
-    /** The feature level from which every node applies the attribute of such queues. */
-    private static final int ARTEMIS_FEATURE_LEVEL = 17;
 
     private TerminusResolver() {}
 
@@ -178,13 +176,6 @@ final class TerminusResolver {
             Amqp10Connection connection, DeclaredQueue.Request plain) {
         if (!connection.services().settings().artemisQueues()) {
             return plain;
-        }
-        if (connection.services().context().broker().featureLevel() < ARTEMIS_FEATURE_LEVEL) {
-            throw ConditionException.notImplemented(
-                    "a new queue with the setting artemisQueues before all nodes of the cluster are"
-                            + " upgraded (feature level "
-                            + ARTEMIS_FEATURE_LEVEL
-                            + ")");
         }
         // A stream would not behave like a JMS queue.
         FieldTable typed = connection.enteredHost().typed(plain).arguments();

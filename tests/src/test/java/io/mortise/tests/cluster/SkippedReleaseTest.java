@@ -6,6 +6,7 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.Tag;
@@ -49,8 +50,11 @@ class SkippedReleaseTest {
             cluster.await(
                     "the latest level",
                     () ->
-                            active.command("cluster", "status")
-                                    .contains("feature level " + FeatureLevel.LATEST.number()));
+                            new AdminClient(active)
+                                            .call("GET", "/cluster")
+                                            .at("/replication/featureLevel")
+                                            .asInt()
+                                    == FeatureLevel.LATEST.number());
             assertThat(active.command("topic", "list")).contains("kept");
         }
     }

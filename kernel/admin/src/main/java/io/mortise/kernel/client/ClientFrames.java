@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.client;
 
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.link.Body;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Request;

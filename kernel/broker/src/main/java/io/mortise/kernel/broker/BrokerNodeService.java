@@ -17,7 +17,7 @@ import io.mortise.kernel.cluster.BrokerNodeTrials;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.Heartbeats.ActiveHeartbeat;
 import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.delivery.DeliveryServices;

@@ -10,6 +10,7 @@ import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
 import io.mortise.kernel.cluster.member.Roster;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.cluster.peer.PeerLink;

@@ -6,6 +6,7 @@ package io.mortise.kernel.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.member.Roster;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Request;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 
@@ -66,8 +68,11 @@ public final class BrokerNodeTrials {
                                 CompletableFuture.supplyAsync(
                                         () ->
                                                 new Frame(
-                                                        BundleProtocol.respond(
-                                                                bundles, request.bytes)),
+                                                        BundleProtocol.CALL.answer(
+                                                                request.bytes,
+                                                                it ->
+                                                                        BundleProtocol.respond(
+                                                                                bundles, it))),
                                         executor)));
     }
 
@@ -86,27 +91,31 @@ public final class BrokerNodeTrials {
         streams.forEach(
                 (nodeId, stream) -> {
                     try {
-                        BundleProtocol.stage(request -> call(stream, request, timeout), entry);
+                        var _ = call(stream, BundleProtocol.staging(entry), timeout).result();
                     } catch (RefusedException refused) {
                         throw BundleProtocol.refusedBy(
                                 nodeId, "plugin '" + entry.id() + "'", refused);
-                    } catch (IOException silent) {
+                    } catch (CompletionException silent) {
                         LOG.warn(
                                 "Broker node {} has not tested plugin {}: {}",
                                 nodeId,
                                 entry.id(),
-                                silent.getMessage());
+                                PeerException.of(silent).getMessage());
                     }
                 });
     }
 
-    private CompletableFuture<byte[]> call(NodeStream stream, byte[] request, Duration timeout) {
+    private BundleProtocol.Response call(
+            NodeStream stream, BundleProtocol.Request request, Duration timeout) {
         CompletableFuture<byte[]> response =
-                stream.call(new Frame(request)).thenApply(Wire::getBytes);
+                stream.call(new Frame(BundleProtocol.CALL.request().encode(request)))
+                        .thenApply(Wire::getBytes);
         Registration timer =
                 scheduler.schedule(
                         () -> response.completeExceptionally(new IOException("it does not answer")),
                         timeout.toNanos());
-        return response.whenComplete((_, _) -> timer.close());
+        return BundleProtocol.CALL
+                .response()
+                .decode(response.whenComplete((_, _) -> timer.close()).join());
     }
 }

@@ -5,13 +5,13 @@ package io.mortise.kernel.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.PeerCall;
 import io.mortise.kernel.cluster.peer.PeerClient;
-import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.BundlePeers;
@@ -27,44 +27,70 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The requests of {@link FrameKind#BUNDLE}. A response is one byte that is 0 for success, and then
  * the result or the reason.
  */
 final class BundleProtocol {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    static final PeerCall<Request, Response> CALL =
+            new PeerCall<>(
+                    FrameKind.BUNDLE,
+                    PeerCall.Codec.json(Request.class),
+                    new PeerCall.Codec<>(Response::encode, Response::decode));
+
     private static final int CHUNK_BYTES = 1 << 20;
     private static final long SIGNATURE = -1;
+
+    /** A request as JSON, whose type follows from the names of its fields. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+    @JsonSubTypes({
+        @Type(BundleRequest.class),
+        @Type(FailureReport.class),
+        @Type(JarsRequest.class)
+    })
+    sealed interface Request {}
 
     /**
      * Asks a node to stage an entry if there is one, and otherwise for a part of a jar or for its
      * signature.
      */
-    record BundleRequest(String hash, long position, @Nullable PluginEntry stage) {}
+    record BundleRequest(String hash, long position, @Nullable PluginEntry stage)
+            implements Request {}
 
-    /** Reports a failed upgrade. Release 0.8.0 takes it for a request of that jar. */
-    record FailureReport(String hash, FailedUpgrade failure) {}
+    /** Reports a failed upgrade. */
+    record FailureReport(String hash, FailedUpgrade failure) implements Request {}
 
-    /** Asks a node to stage shared jars, from feature level 20 on. */
-    record JarsRequest(List<String> jars) {}
+    /** Asks a node to stage shared jars. */
+    record JarsRequest(List<String> jars) implements Request {}
 
-    /** Sends an encoded request to one node, and returns its response. */
-    interface Transport {
-        CompletionStage<byte[]> send(byte[] request);
+    /** The result of a request, or the reason of its refusal in UTF-8. */
+    record Response(boolean refused, ByteBuffer body) {
+        private byte[] encode() {
+            return ByteBuffer.allocate(1 + body.remaining())
+                    .put((byte) (refused ? 1 : 0))
+                    .put(body.duplicate())
+                    .array();
+        }
+
+        private static Response decode(byte[] payload) {
+            return new Response(payload[0] != 0, ByteBuffer.wrap(payload, 1, payload.length - 1));
+        }
+
+        /** Returns the result, or throws the {@link RefusedException}. */
+        byte[] result() {
+            byte[] bytes = new byte[body.remaining()];
+            body.duplicate().get(bytes);
+            if (refused) {
+                throw new RefusedException(Reason.INVALID_REQUEST, new String(bytes, UTF_8));
+            }
+            return bytes;
+        }
     }
 
     private BundleProtocol() {}
-
-    static Transport to(PeerClient member) {
-        return request -> member.request(FrameKind.BUNDLE, request);
-    }
 
     /** Returns the refusal of a command because one node refuses a bundle or jar. */
     static RefusedException refusedBy(int nodeId, String title, RefusedException refused) {
@@ -75,59 +101,43 @@ final class BundleProtocol {
     }
 
     /** Answers another node. Blocks. */
-    static byte[] respond(MemberBundles bundles, byte[] encoded) {
+    static Response respond(MemberBundles bundles, Request request) {
         try {
-            JsonNode request = JSON.readTree(encoded);
-            if (request.has("failure")) {
-                bundles.upgradeFailed(JSON.treeToValue(request, FailureReport.class).failure());
-                return response(0, ByteBuffer.allocate(0));
-            } else if (request.has("jars")) {
-                bundles.stageJars(JSON.treeToValue(request, JarsRequest.class).jars());
-                return response(0, ByteBuffer.allocate(0));
-            }
-            return response(0, handle(bundles, JSON.treeToValue(request, BundleRequest.class)));
+            return new Response(false, handle(bundles, request));
         } catch (RefusedException refused) {
-            return response(1, UTF_8.encode(refused.refusal().message()));
+            return new Response(true, UTF_8.encode(refused.refusal().message()));
         } catch (IOException failed) {
-            return response(1, UTF_8.encode(PlainFailure.text(failed)));
+            return new Response(true, UTF_8.encode(PlainFailure.text(failed)));
         }
     }
 
-    private static ByteBuffer handle(MemberBundles bundles, BundleRequest request)
-            throws IOException {
-        if (request.stage() != null) {
-            bundles.stage(request.stage());
-            return ByteBuffer.allocate(0);
+    private static ByteBuffer handle(MemberBundles bundles, Request request) throws IOException {
+        switch (request) {
+            case FailureReport it -> bundles.upgradeFailed(it.failure());
+            case JarsRequest it -> bundles.stageJars(it.jars());
+            case BundleRequest(String hash, long position, PluginEntry stage) -> {
+                if (stage == null) {
+                    return position == SIGNATURE
+                            ? ByteBuffer.wrap(
+                                    Objects.requireNonNullElse(
+                                            bundles.signature(hash), new byte[0]))
+                            : bundles.read(hash, position, CHUNK_BYTES);
+                }
+                bundles.stage(stage);
+            }
         }
-        return request.position() == SIGNATURE
-                ? ByteBuffer.wrap(
-                        Objects.requireNonNullElse(bundles.signature(request.hash()), new byte[0]))
-                : bundles.read(request.hash(), request.position(), CHUNK_BYTES);
+        return ByteBuffer.allocate(0);
     }
 
-    private static byte[] response(int outcome, ByteBuffer body) {
-        return ByteBuffer.allocate(1 + body.remaining()).put((byte) outcome).put(body).array();
-    }
-
-    /** Has a node fetch and check a bundle. Blocks. */
-    static void stage(Transport node, PluginEntry entry) throws IOException {
-        call(node, new BundleRequest(entry.hash(), 0, entry));
-    }
-
-    /** Has a node fetch shared jars. Blocks. */
-    static void stageJars(PeerClient node, List<String> jars) throws IOException {
-        call(to(node), new JarsRequest(jars));
-    }
-
-    /** Tells a node of a failed upgrade. Blocks. */
-    static void report(PeerClient node, FailedUpgrade failure) throws IOException {
-        call(to(node), new FailureReport(failure.hash(), failure));
+    /** Returns the request with which a node fetches and checks a bundle. */
+    static Request staging(PluginEntry entry) {
+        return new BundleRequest(entry.hash(), 0, entry);
     }
 
     /** Passes a node's bundle to a receiver. Blocks. */
     static @Nullable BundleFile fetch(PeerClient node, String hash, BundlePeers.Receiver receiver)
             throws IOException {
-        byte[] signature = call(to(node), new BundleRequest(hash, SIGNATURE, null));
+        byte[] signature = call(node, new BundleRequest(hash, SIGNATURE, null));
         return receiver.receive(
                 new RemoteJar(node, hash), signature.length == 0 ? null : signature);
     }
@@ -136,18 +146,8 @@ final class BundleProtocol {
      * Throws a {@link RefusedException} if the node refuses, and an IOException if it does not
      * answer.
      */
-    private static byte[] call(Transport node, Record request) throws IOException {
-        byte[] response;
-        try {
-            response = node.send(JSON.writeValueAsBytes(request)).toCompletableFuture().join();
-        } catch (CompletionException failed) {
-            throw new IOException(PeerException.of(failed).getMessage(), failed);
-        }
-        byte[] body = Arrays.copyOfRange(response, 1, response.length);
-        if (response[0] != 0) {
-            throw new RefusedException(Reason.INVALID_REQUEST, new String(body, UTF_8));
-        }
-        return body;
+    static byte[] call(PeerClient node, Request request) throws IOException {
+        return node.await(CALL, request).result();
     }
 
     private static final class RemoteJar extends InputStream {
@@ -175,7 +175,7 @@ final class BundleProtocol {
             if (chunk.available() == 0) {
                 chunk =
                         new ByteArrayInputStream(
-                                call(to(node), new BundleRequest(hash, position, null)));
+                                call(node, new BundleRequest(hash, position, null)));
                 position += chunk.available();
             }
             return chunk;

@@ -7,7 +7,6 @@ import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.Roster;
-import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.replication.Replicator.Role;
@@ -33,7 +32,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -60,10 +58,7 @@ public final class ClusterBundlePeers implements BundlePeers {
     /** Makes a node's link answer the requests of other members. */
     public static void serve(PeerLink link, MemberBundles bundles, Executor executor) {
         link.serve(
-                FrameKind.BUNDLE,
-                request ->
-                        CompletableFuture.supplyAsync(
-                                () -> BundleProtocol.respond(bundles, request), executor));
+                BundleProtocol.CALL, executor, request -> BundleProtocol.respond(bundles, request));
     }
 
     private List<Member> reachable() {
@@ -79,13 +74,15 @@ public final class ClusterBundlePeers implements BundlePeers {
     public void stage(PluginEntry entry) {
         stageOnMajority(
                 "plugin '" + entry.id() + "'",
-                it -> BundleProtocol.stage(BundleProtocol.to(it), entry));
+                it -> BundleProtocol.call(it, BundleProtocol.staging(entry)));
         brokerNodes.stage(entry, STAGE_TIMEOUT);
     }
 
     @Override
     public void stageJars(String name, List<String> jars) {
-        stageOnMajority("'" + name + "'", it -> BundleProtocol.stageJars(it, jars));
+        stageOnMajority(
+                "'" + name + "'",
+                it -> BundleProtocol.call(it, new BundleProtocol.JarsRequest(jars)));
     }
 
     private interface StageRequest {
@@ -190,7 +187,7 @@ public final class ClusterBundlePeers implements BundlePeers {
     static void report(PeerLink link, Peer member, FailedUpgrade failure) {
         PeerClient client = link.client(member.host(), member.port() + 1, CHUNK_TIMEOUT);
         try {
-            BundleProtocol.report(client, failure);
+            BundleProtocol.call(client, new BundleProtocol.FailureReport(failure.hash(), failure));
         } catch (IOException | RefusedException failed) {
             LOG.debug("Cannot report a failed upgrade to node {}", member.id(), failed);
         } finally {

@@ -18,6 +18,7 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.Roster;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.PeerCall;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.ratis.GroupMembers;
 import io.mortise.kernel.cluster.ratis.RatisGroupLog;
@@ -63,7 +64,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -426,20 +426,12 @@ public final class ClusterNode implements AutoCloseable {
             LOG.warn("Node {} may be unreachable: {}", nodeId, unreachable);
         }
         opened.link()
-                .serve(
-                        FrameKind.COPY,
-                        request ->
-                                CompletableFuture.supplyAsync(
-                                        () -> replicator.serveCopy(request), scheduler::execute));
+                .serve(PeerCall.raw(FrameKind.COPY), scheduler::execute, replicator::serveCopy);
         opened.link()
                 .serve(
-                        FrameKind.STORAGE,
-                        request ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                StorageProtocol.respond(
-                                                        replicator.metadata(), logs, request),
-                                        scheduler::execute));
+                        StorageProtocol.CALL,
+                        scheduler::execute,
+                        request -> StorageProtocol.respond(replicator.metadata(), logs, request));
         opened.link()
                 .holdConnectionsWhile(
                         () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());

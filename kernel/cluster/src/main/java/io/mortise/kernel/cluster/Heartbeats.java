@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Request;
 import io.netty.buffer.ByteBuf;

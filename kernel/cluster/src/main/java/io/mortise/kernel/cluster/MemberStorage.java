@@ -92,8 +92,9 @@ public final class MemberStorage {
         StorageResponse response;
         try {
             response =
-                    StorageProtocol.ask(
-                            client, new StorageRequest(metadata.image().version(), engine, topic));
+                    client.await(
+                            StorageProtocol.CALL,
+                            new StorageRequest(metadata.image().version(), engine, topic));
         } catch (IOException failed) {
             throw new IOException("does not answer (" + failed.getMessage() + ")", failed);
         } finally {

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginDefinitions;
 import io.mortise.spi.Registration;
@@ -15,7 +14,6 @@ import io.mortise.spi.broker.Broker.Endpoint;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,9 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NodeRegistry implements AutoCloseable {
     /** The owner of the definitions. It is not a valid plugin id, so no plugin sees them. */
     static final String OWNER = "$nodes";
-
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** The features are null in an entry that 0.8.0 or earlier has stored. */
     record Entry(String version, List<Endpoint> endpoints, @Nullable List<String> features) {}
@@ -49,15 +44,12 @@ final class NodeRegistry implements AutoCloseable {
     }
 
     private void changed(String name, @Nullable String text) {
-        try {
-            if (text == null) {
-                stored.remove(Integer.valueOf(name));
-            } else {
-                stored.put(
-                        Integer.valueOf(name), new Stored(text, JSON.readValue(text, Entry.class)));
-            }
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
+        if (text == null) {
+            stored.remove(Integer.valueOf(name));
+        } else {
+            stored.put(
+                    Integer.valueOf(name),
+                    new Stored(text, NodeJson.decode(text.getBytes(UTF_8), Entry.class)));
         }
     }
 
@@ -82,7 +74,7 @@ final class NodeRegistry implements AutoCloseable {
                     .replace(
                             Integer.toString(nodeId),
                             known == null ? null : known.text(),
-                            JSON.valueToTree(entry).toString())
+                            new String(NodeJson.encode(entry), UTF_8))
                     .whenComplete((_, _) -> updating.remove(nodeId));
         }
     }

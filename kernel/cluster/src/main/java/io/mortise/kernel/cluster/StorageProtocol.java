@@ -3,12 +3,8 @@
 
 package io.mortise.kernel.cluster;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.PeerClient;
-import io.mortise.kernel.cluster.peer.PeerException;
+import io.mortise.kernel.cluster.peer.PeerCall;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
@@ -18,18 +14,15 @@ import io.mortise.spi.TopicId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The requests of {@link FrameKind#STORAGE}. Requests and responses are JSON. */
 final class StorageProtocol {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    static final PeerCall<StorageRequest, StorageResponse> CALL =
+            PeerCall.json(FrameKind.STORAGE, StorageRequest.class, StorageResponse.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_POLLS = 40;
 
@@ -52,16 +45,11 @@ final class StorageProtocol {
     private StorageProtocol() {}
 
     /** Answers the active node. Blocks for a limited time until this node has its metadata. */
-    static byte[] respond(Metadata metadata, LogHost logs, byte[] encoded) {
-        try {
-            StorageRequest request = JSON.readValue(encoded, StorageRequest.class);
-            for (int i = 0; i < MAX_POLLS && metadata.image().version() < request.version(); i++) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-            return JSON.writeValueAsBytes(answer(metadata.image(), logs, request));
-        } catch (IOException invalid) {
-            throw new UncheckedIOException(invalid);
+    static StorageResponse respond(Metadata metadata, LogHost logs, StorageRequest request) {
+        for (int i = 0; i < MAX_POLLS && metadata.image().version() < request.version(); i++) {
+            LockSupport.parkNanos(POLL_NANOS);
         }
+        return answer(metadata.image(), logs, request);
     }
 
     private static StorageResponse answer(
@@ -95,18 +83,5 @@ final class StorageProtocol {
                         topic ->
                                 topic.generations().stream()
                                         .anyMatch(it -> it.engine().equals(engine)));
-    }
-
-    /** Asks a member. Blocks. */
-    static StorageResponse ask(PeerClient member, StorageRequest request) throws IOException {
-        try {
-            byte[] response =
-                    member.request(FrameKind.STORAGE, JSON.writeValueAsBytes(request))
-                            .toCompletableFuture()
-                            .join();
-            return JSON.readValue(response, StorageResponse.class);
-        } catch (CompletionException failed) {
-            throw new IOException(PeerException.of(failed).getMessage(), failed);
-        }
     }
 }

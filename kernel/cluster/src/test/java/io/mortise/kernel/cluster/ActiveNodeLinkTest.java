@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.cluster.BrokerHello.Answer;
 import io.mortise.kernel.cluster.BrokerHello.Outcome;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
 import io.mortise.kernel.config.MetadataConfig.Peer;
@@ -39,7 +40,7 @@ final class ActiveNodeLinkTest implements ActiveNodeLink.Client {
     void aNodeKeepsItsClientsWhileAnElectedMemberRecovers() throws Exception {
         int port = FreePorts.range(2);
         var scheduler = new VirtualThreadScheduler("link-test");
-        try (var member = PeerLink.open("127.0.0.1", port + 1, null, (_, request) -> request);
+        try (var member = PeerLink.open("127.0.0.1", port + 1, null);
                 var link =
                         new ActiveNodeLink(
                                 List.of(new Peer(0, "127.0.0.1", port)),

@@ -60,7 +60,10 @@ final class HostedTaskContext implements TaskContext {
     @Override
     public Output output() {
         Output known = output;
-        return known == null ? TaskContext.super.output() : known;
+        if (known == null) {
+            throw new IllegalStateException("only the tasks of a processor have an output");
+        }
+        return known;
     }
 
     @Override

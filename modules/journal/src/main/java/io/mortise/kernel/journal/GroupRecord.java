@@ -5,7 +5,7 @@ package io.mortise.kernel.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.metadata.JournalGroup;

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.journal;
 
+import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.PeerCall;
 import io.mortise.kernel.metadata.JournalGroup;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ import java.util.UUID;
  * @param leader null unless the node is its group's leader
  */
 record GroupReport(GroupRecord group, UUID identity, @Nullable Leader leader) {
+    static final PeerCall<GroupReport, GroupOrders> CALL =
+            PeerCall.json(FrameKind.JOURNAL, GroupReport.class, GroupOrders.class);
+
     /**
      * The state of a group, as its leader knows it.
      *

@@ -7,8 +7,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.ClusterStatus;
-import io.mortise.kernel.cluster.NodeJson;
-import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.node.NodeCore;
@@ -109,12 +107,11 @@ final class GroupReporter implements AutoCloseable {
             quietNanos = clock.nanoTime();
             return;
         }
-        byte[] report =
-                NodeJson.encode(
-                        new GroupReport(
-                                leadership.record(),
-                                cluster.members().roster().group(),
-                                leading ? describeGroup() : null));
+        var report =
+                new GroupReport(
+                        leadership.record(),
+                        cluster.members().roster().group(),
+                        leading ? describeGroup() : null);
         Answer known = last;
         boolean searches = known == null || clock.nanoTime() - known.nanos > SEARCH_NANOS;
         for (JournalGroup.Node member :
@@ -156,15 +153,15 @@ final class GroupReporter implements AutoCloseable {
     }
 
     /** Only a leader keeps its connection, because the active node accepts few. Blocks. */
-    private void ask(JournalGroup.Node member, byte[] report, boolean leading) {
+    private void ask(JournalGroup.Node member, GroupReport report, boolean leading) {
         PeerClient client =
                 clients.computeIfAbsent(
                         member, it -> cluster.link().client(it.host(), it.port() + 1));
         boolean keeps = false;
         try {
-            byte[] response = Stages.join(client.request(FrameKind.JOURNAL, report));
+            GroupOrders orders = Stages.join(client.call(GroupReport.CALL, report));
             keeps = leading;
-            received(member, NodeJson.decode(response, GroupOrders.class));
+            received(member, orders);
         } catch (RuntimeException e) {
             failures.put(member.id(), String.valueOf(Stages.cause(e).getMessage()));
         } finally {

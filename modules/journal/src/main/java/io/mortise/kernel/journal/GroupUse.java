@@ -9,8 +9,6 @@ import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.NodeJson;
-import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.ingest.IngestService;
 import io.mortise.kernel.node.ActiveNode;
@@ -22,7 +20,6 @@ import io.mortise.kernel.remote.TierService;
 import io.mortise.kernel.remote.service.ObjectStoreService;
 import io.mortise.spi.security.Operation;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Starts the parts with which the active node and the broker nodes use journal groups. */
@@ -62,16 +59,9 @@ final class GroupUse {
         var registrar = new GroupRegistrar(core, cluster, monitor, settled);
         cluster.link()
                 .serve(
-                        FrameKind.JOURNAL,
-                        report ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                NodeJson.encode(
-                                                        registrar.answer(
-                                                                NodeJson.decode(
-                                                                        report,
-                                                                        GroupReport.class))),
-                                        core.environment().scheduler()::execute));
+                        GroupReport.CALL,
+                        core.environment().scheduler()::execute,
+                        registrar::answer);
         watch(node, groups, monitor);
     }
 

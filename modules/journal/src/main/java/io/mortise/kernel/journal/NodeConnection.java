@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.journal;
 
-import io.mortise.kernel.cluster.NodeJson;
 import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.journal.JournalFrames.NodeState;

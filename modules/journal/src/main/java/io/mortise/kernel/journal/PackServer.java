@@ -4,7 +4,7 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.journal.JournalFrames.NodeState;
 import io.mortise.kernel.journal.JournalFrames.PutPack;

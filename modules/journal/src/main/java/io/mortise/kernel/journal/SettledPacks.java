@@ -4,7 +4,7 @@ package io.mortise.kernel.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;

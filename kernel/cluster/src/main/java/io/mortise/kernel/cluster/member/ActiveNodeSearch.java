@@ -3,8 +3,10 @@
 
 package io.mortise.kernel.cluster.member;
 
+import io.mortise.kernel.cluster.member.StatusResponse.Summary;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 
@@ -15,10 +17,6 @@ import java.util.Collection;
 
 /** Asks the other nodes once for their roles, without answering as a node. */
 public final class ActiveNodeSearch {
-    /** The part of a status that can be read in the response of every release. */
-    private record Status(@Nullable Report report) {}
-
-    private record Report(NodeRole role) {}
 
     private ActiveNodeSearch() {}
 
@@ -33,10 +31,10 @@ public final class ActiveNodeSearch {
                                 .exceptionally(_ -> new byte[0])
                                 .toCompletableFuture()
                                 .join();
-                Report report =
+                Summary.Report report =
                         response.length == 0
                                 ? null
-                                : MemberJson.decode(response, Status.class).report();
+                                : NodeJson.read(response, Summary.class).report();
                 if (report != null && report.role() == NodeRole.ACTIVE) {
                     return peer;
                 }

@@ -4,6 +4,7 @@ package io.mortise.kernel.cluster.member;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -113,7 +114,7 @@ final class MemberStore {
     }
 
     void storeRoster(Roster roster) throws IOException {
-        rosterFile.write(MemberJson.encode(roster));
+        rosterFile.write(NodeJson.encode(roster));
     }
 
     /** Tells the command line why this node has stopped answering. */

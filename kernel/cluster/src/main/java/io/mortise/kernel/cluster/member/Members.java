@@ -88,7 +88,8 @@ public final class Members implements AutoCloseable {
         this.scheduler = scheduler;
         this.clock = clock;
         this.responder = new StatusResponder(known, rules.peers(), admissions, node, clock);
-        this.link = PeerLink.open(self.host(), self.port() + 1, key, responder);
+        this.link = PeerLink.open(self.host(), self.port() + 1, key);
+        link.serve(StatusRequest.CALL, Runnable::run, responder::respond);
         this.openedNanos = clock.nanoTime();
     }
 
@@ -260,18 +261,17 @@ public final class Members implements AutoCloseable {
         }
     }
 
-    private byte[] request(PeerStatus peer) {
+    private StatusRequest request(PeerStatus peer) {
         if (!known.hasEntered()) {
-            return MemberJson.encode(
-                    new StatusRequest(
-                            new Admissions.Application(
-                                    known.self(), node.contents().get(), node.maxFeatureLevel()),
-                            null));
+            return new StatusRequest(
+                    new Admissions.Application(
+                            known.self(), node.contents().get(), node.maxFeatureLevel()),
+                    null);
         }
         Roster roster = known.committed();
         return roster == null || peer.reachable() || roster.find(peer.nodeId()) == null
-                ? new byte[0]
-                : MemberJson.encode(new StatusRequest(null, roster));
+                ? StatusRequest.EMPTY
+                : new StatusRequest(null, roster);
     }
 
     private void onResponse() {

@@ -3,19 +3,16 @@
 package io.mortise.kernel.cluster.member;
 
 import io.mortise.kernel.cluster.group.MemberId;
-import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
-import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -26,14 +23,6 @@ final class PeerMonitor {
     private static final String NEW_DIRECTORY =
             "it has another data directory, and waits until an active node admits it. That needs a"
                     + " majority without it";
-
-    private static final String OUTDATED =
-            "it runs a release before " + FeatureLevel.MINIMUM_RELEASE + ". Upgrade it";
-
-    /** The part of a status that can be read in the response of every release. */
-    private record Envelope(@Nullable Release report) {}
-
-    private record Release(int maxFeatureLevel) {}
 
     private final Peer peer;
     private final PeerClient client;
@@ -73,12 +62,13 @@ final class PeerMonitor {
     }
 
     /** Sends a request unless one is pending. May block to resolve the host name. */
-    void poll(byte[] request) {
+    void poll(StatusRequest request) {
         if (beginPoll()) {
             long sentMillis = clock.wallMillis();
             var _ =
-                    client.request(FrameKind.STATUS, request)
-                            .whenComplete((json, error) -> completePoll(sentMillis, json, error));
+                    client.call(StatusRequest.CALL, request)
+                            .whenComplete(
+                                    (received, error) -> completePoll(sentMillis, received, error));
         }
     }
 
@@ -92,28 +82,17 @@ final class PeerMonitor {
         return idle;
     }
 
-    private void completePoll(long sentMillis, byte[] json, @Nullable Throwable error) {
+    private void completePoll(long sentMillis, StatusResponse received, @Nullable Throwable error) {
         if (error != null) {
             PeerException cause = PeerException.of(error);
             recordFailure(String.valueOf(cause.getMessage()), cause.needsOperator());
             return;
         }
-        try {
-            Release release = MemberJson.decode(json, Envelope.class).report();
-            if (release != null && release.maxFeatureLevel() < FeatureLevel.MINIMUM.number()) {
-                recordFailure(OUTDATED, true);
-                return;
-            }
-            StatusResponse received = StatusResponse.decode(json);
-            if (received.roster() != null) {
-                known.learn(received.roster());
-            }
-            recordResponse(received, sentMillis);
-            onResponse.run();
-        } catch (IOException invalid) {
-            LOG.debug("Cannot decode the status of node {}", peer.id(), invalid);
-            recordFailure("its status cannot be read: run the same release on every node", true);
+        if (received.roster() != null) {
+            known.learn(received.roster());
         }
+        recordResponse(received, sentMillis);
+        onResponse.run();
     }
 
     private synchronized void recordFailure(String reason, boolean needsOperator) {
@@ -189,7 +168,7 @@ final class PeerMonitor {
 
     /** Returns true if the last poll found a release below the minimum feature level. */
     synchronized boolean isOutdated() {
-        return OUTDATED.equals(failure);
+        return StatusResponse.OUTDATED.equals(failure);
     }
 
     /** Ends polling and logging, so that closing the link is not reported as a lost peer. */

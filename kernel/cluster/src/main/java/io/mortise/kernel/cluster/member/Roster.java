@@ -6,6 +6,7 @@ package io.mortise.kernel.cluster.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.group.MemberId;
+import io.mortise.kernel.cluster.peer.NodeJson;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +31,14 @@ public record Roster(UUID group, long version, List<Member> members) {
 
     public static Roster parse(String json) {
         try {
-            return MemberJson.decode(json.getBytes(UTF_8), Roster.class);
+            return NodeJson.read(json.getBytes(UTF_8), Roster.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     public String toJson() {
-        return new String(MemberJson.encode(this), UTF_8);
+        return new String(NodeJson.encode(this), UTF_8);
     }
 
     public @Nullable Member find(int nodeId) {

@@ -3,20 +3,17 @@
 
 package io.mortise.kernel.cluster.member;
 
-import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Answers status requests on the link's event loop. */
-final class StatusResponder implements PeerLink.Responder {
+final class StatusResponder {
     private static final Logger LOG = LoggerFactory.getLogger(StatusResponder.class);
 
     private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -44,33 +41,25 @@ final class StatusResponder implements PeerLink.Responder {
         this.clock = clock;
     }
 
-    @Override
-    public byte[] respond(FrameKind kind, byte[] request) {
+    StatusResponse respond(StatusRequest request) {
         NodeReport report = report();
         DirectoryContents contents = node.contents().get();
-        String refusal = request.length == 0 ? null : handle(request, report, contents);
-        return MemberJson.encode(
-                new StatusResponse(
-                        known.self().nodeId(),
-                        known.self().directoryId(),
-                        contents.owner() == DirectoryContents.Owner.NOBODY ? peers : List.of(),
-                        known.foundingDirectories(),
-                        clock.wallMillis(),
-                        report,
-                        contents,
-                        known.committed(),
-                        refusal));
+        String refusal = handle(request, report, contents);
+        return new StatusResponse(
+                known.self().nodeId(),
+                known.self().directoryId(),
+                contents.owner() == DirectoryContents.Owner.NOBODY ? peers : List.of(),
+                known.foundingDirectories(),
+                clock.wallMillis(),
+                report,
+                contents,
+                known.committed(),
+                refusal);
     }
 
     /** Returns the refusal of an applicant, or null. */
     private @Nullable String handle(
-            byte[] encoded, @Nullable NodeReport report, DirectoryContents own) {
-        StatusRequest request;
-        try {
-            request = MemberJson.decode(encoded, StatusRequest.class);
-        } catch (IOException _) {
-            return "its request cannot be read. Run the same release on every node";
-        }
+            StatusRequest request, @Nullable NodeReport report, DirectoryContents own) {
         if (request.roster() != null) {
             claimedNanos = clock.nanoTime();
             known.learn(request.roster());

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.member;
 
+import io.mortise.kernel.cluster.peer.NodeJson;
+import io.mortise.kernel.cluster.peer.PeerException;
+import io.mortise.kernel.metadata.FeatureLevel;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -29,6 +33,14 @@ record StatusResponse(
         @Nullable Roster roster,
         @Nullable String refusal) {
 
+    static final String OUTDATED =
+            "it runs a release before " + FeatureLevel.MINIMUM_RELEASE + ". Upgrade it";
+
+    /** The part of a response that can be read for every release. */
+    record Summary(@Nullable Report report) {
+        record Report(NodeRole role, int maxFeatureLevel) {}
+    }
+
     StatusResponse {
         peers = List.copyOf(peers);
         members = Map.copyOf(members);
@@ -39,6 +51,10 @@ record StatusResponse(
     }
 
     static StatusResponse decode(byte[] json) throws IOException {
-        return MemberJson.decode(json, StatusResponse.class);
+        Summary.Report report = NodeJson.read(json, Summary.class).report();
+        if (report != null && report.maxFeatureLevel() < FeatureLevel.MINIMUM.number()) {
+            throw PeerException.incompatible(OUTDATED);
+        }
+        return NodeJson.read(json, StatusResponse.class);
     }
 }

@@ -30,7 +30,7 @@ public enum FrameKind {
     /** Reports a journal group to the active node, which responds with its orders. */
     JOURNAL(7, FrameKind.SMALL_BYTES),
 
-    /** Asks a member which engines store its replica. Needs feature level 18. */
+    /** Asks a member which engines store its replica. */
     STORAGE(8, FrameKind.SMALL_BYTES);
 
     static final int SMALL_BYTES = 256 * 1024;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -64,6 +65,21 @@ public final class PeerClient {
             response.completeExceptionally(linkClosed());
         }
         return response;
+    }
+
+    /** Like {@link #request}, with a typed request and response. */
+    public <Q, R> CompletionStage<R> call(PeerCall<Q, R> call, Q request) {
+        return request(call.kind(), call.request().encode(request))
+                .thenApply(call.response()::decode);
+    }
+
+    /** Like {@link #call}, but waits for the response. */
+    public <Q, R> R await(PeerCall<Q, R> call, Q request) throws PeerException {
+        try {
+            return call(call, request).toCompletableFuture().join();
+        } catch (CompletionException failed) {
+            throw PeerException.of(failed);
+        }
     }
 
     /** Closes the connection. A pending request fails. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.peer;
 
+import com.fasterxml.jackson.core.JacksonException;
+
 import java.io.IOException;
 import java.security.cert.CertificateException;
 
@@ -20,7 +22,7 @@ public final class PeerException extends IOException {
         return new PeerException(message, false);
     }
 
-    static PeerException incompatible(String message) {
+    public static PeerException incompatible(String message) {
         return new PeerException(message, true);
     }
 
@@ -34,6 +36,10 @@ public final class PeerException extends IOException {
             if (cause instanceof CertificateException) {
                 return incompatible(
                         "it has a different cluster.key: copy the same key file to every node");
+            }
+            if (cause instanceof JacksonException) {
+                return incompatible(
+                        "its response cannot be read: run the same release on every node");
             }
             root = cause;
         }

@@ -62,15 +62,6 @@ public final class PeerLink implements AutoCloseable {
 
     private static final int ADMISSION_RETRIES = 200;
 
-    /** Answers the requests of other nodes. */
-    public interface Responder {
-        /**
-         * Returns the payload of the response to a status request. Runs on the event loop and must
-         * not block.
-         */
-        byte[] respond(FrameKind kind, byte[] request);
-    }
-
     /**
      * The decision on a {@link FrameKind#STREAM} request.
      *
@@ -81,7 +72,6 @@ public final class PeerLink implements AutoCloseable {
     public record StreamAnswer(byte[] response, @Nullable Consumer<Channel> taker) {}
 
     private final @Nullable SSLContext tls;
-    private final Responder responder;
     private final Duration idleTimeout;
     private final DedicatedLoop loop;
 
@@ -105,13 +95,12 @@ public final class PeerLink implements AutoCloseable {
     private volatile Function<byte[], CompletionStage<StreamAnswer>> streams =
             _ -> CompletableFuture.completedFuture(new StreamAnswer(new byte[0], null));
 
-    /** Empty until the node has opened its logs. */
+    /** A request without a handler closes its connection. */
     private final Map<FrameKind, Function<byte[], CompletionStage<byte[]>>> handlers =
             new ConcurrentHashMap<>();
 
-    private PeerLink(@Nullable SSLContext tls, Responder responder, Duration idleTimeout) {
+    private PeerLink(@Nullable SSLContext tls, Duration idleTimeout) {
         this.tls = tls;
-        this.responder = responder;
         this.idleTimeout = idleTimeout;
         this.loop = new DedicatedLoop("peer-link");
     }
@@ -122,18 +111,12 @@ public final class PeerLink implements AutoCloseable {
      * @param key the key for mutual TLS, or null for plaintext
      * @throws RefusedException if the address cannot be bound
      */
-    public static PeerLink open(
-            String host, int port, @Nullable ClusterKey key, Responder responder) {
-        return open(host, port, key, responder, IDLE_TIMEOUT);
+    public static PeerLink open(String host, int port, @Nullable ClusterKey key) {
+        return open(host, port, key, IDLE_TIMEOUT);
     }
 
-    static PeerLink open(
-            String host,
-            int port,
-            @Nullable ClusterKey key,
-            Responder responder,
-            Duration idleTimeout) {
-        var link = new PeerLink(newContext(key), responder, idleTimeout);
+    static PeerLink open(String host, int port, @Nullable ClusterKey key, Duration idleTimeout) {
+        var link = new PeerLink(newContext(key), idleTimeout);
         try {
             link.bind(host, port);
             return link;
@@ -145,12 +128,12 @@ public final class PeerLink implements AutoCloseable {
 
     /** Returns a link without a port, which only sends requests. */
     public static PeerLink outbound(@Nullable ClusterKey key) {
-        return new PeerLink(newContext(key), (_, request) -> request, IDLE_TIMEOUT);
+        return new PeerLink(newContext(key), IDLE_TIMEOUT);
     }
 
     /** Returns another link without a port, which has the same key and its own event loop. */
     public PeerLink newOutbound() {
-        return new PeerLink(tls, (_, request) -> request, IDLE_TIMEOUT);
+        return new PeerLink(tls, IDLE_TIMEOUT);
     }
 
     private static @Nullable SSLContext newContext(@Nullable ClusterKey key) {
@@ -279,11 +262,16 @@ public final class PeerLink implements AutoCloseable {
     }
 
     /**
-     * Sets the handler of the requests for copies, for bundles or of journal groups. It must not
-     * block.
+     * Sets the handler of a call.
+     *
+     * @param executor runs the handler; {@code Runnable::run} for one that does not block
      */
-    public void serve(FrameKind kind, Function<byte[], CompletionStage<byte[]>> handler) {
-        handlers.put(kind, handler);
+    public <Q, R> void serve(PeerCall<Q, R> call, Executor executor, Function<Q, R> handler) {
+        handlers.put(
+                call.kind(),
+                payload ->
+                        CompletableFuture.supplyAsync(
+                                () -> call.answer(payload, handler), executor));
     }
 
     /** Closes the port and all connections, and joins the event loop. */
@@ -300,21 +288,12 @@ public final class PeerLink implements AutoCloseable {
                 var _ = context.close();
                 return;
             }
-            if (request.kind() == FrameKind.RELAY) {
-                relay(context, request.payload(), ADMISSION_RETRIES);
-
-            } else if (request.kind() == FrameKind.STREAM) {
-                stream(context, request.payload(), ADMISSION_RETRIES);
-            } else if (request.kind() == FrameKind.ADMIN) {
-                administer(context, request.payload());
-            } else if (request.kind() != FrameKind.STATUS) {
-                handle(context, request.kind(), request.payload());
-            } else {
-                respond(
-                        context,
-                        request.kind(),
-                        responder.respond(request.kind(), request.payload()),
-                        () -> {});
+            switch (request.kind()) {
+                case RELAY -> relay(context, request.payload(), ADMISSION_RETRIES);
+                case STREAM -> stream(context, request.payload(), ADMISSION_RETRIES);
+                case ADMIN -> administer(context, request.payload());
+                case STATUS, COPY, BUNDLE, JOURNAL, STORAGE ->
+                        handle(context, request.kind(), request.payload());
             }
         }
 

@@ -56,12 +56,14 @@ final class PeerLinkTest {
     }
 
     private PeerLink echo(int linkPort, @Nullable ClusterKey key, Duration idleTimeout) {
-        PeerLink.Responder responder =
-                (_, request) -> {
+        PeerLink link = PeerLink.open(HOST, linkPort, key, idleTimeout);
+        link.serve(
+                PeerCall.raw(FrameKind.STATUS),
+                Runnable::run,
+                request -> {
                     requests.incrementAndGet();
                     return request;
-                };
-        PeerLink link = PeerLink.open(HOST, linkPort, key, responder, idleTimeout);
+                });
         opened.add(link);
         return link;
     }

@@ -22,7 +22,7 @@ final class PeerRelayTargetTest {
         int port = FreePorts.next();
         var address = new AtomicReference<>(new InetSocketAddress("127.0.0.1", FreePorts.next()));
         var target = new PeerRelayTarget(1, address::get, Runnable::run, null);
-        try (var _ = PeerLink.open("127.0.0.1", port, null, (_, request) -> request);
+        try (var _ = PeerLink.open("127.0.0.1", port, null);
                 var loop = new DedicatedLoop("relay-test")) {
             address.set(new InetSocketAddress("127.0.0.1", port));
 

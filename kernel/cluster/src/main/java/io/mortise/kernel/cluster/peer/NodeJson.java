@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.mortise.kernel.cluster;
+package io.mortise.kernel.cluster.peer;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,7 +12,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Encodes the records that broker nodes exchange. Fields of later releases are ignored. */
+/** The JSON of the records that nodes exchange and store. Fields of later releases are ignored. */
 public final class NodeJson {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -27,9 +27,19 @@ public final class NodeJson {
         }
     }
 
+    /** Reads a value that is not null. */
+    public static <T> T read(byte[] json, Class<T> type) throws IOException {
+        T value = JSON.readValue(json, type);
+        if (value == null) {
+            throw new IOException("the value is null");
+        }
+        return value;
+    }
+
+    /** Like {@link #read}, with an {@link UncheckedIOException}. */
     public static <T> T decode(byte[] json, Class<T> type) {
         try {
-            return JSON.readValue(json, type);
+            return read(json, type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -8,7 +8,8 @@
  * <p>An identity is durable before another node learns it, the founders never change, and an empty
  * directory never votes under a member's id ({@code PeerIdentityTest}).
  *
- * <p>Imports {@code cluster.group}, {@code cluster.peer}, {@code config} and {@code directory}.
+ * <p>Imports {@code cluster.group}, {@code cluster.peer}, {@code config}, {@code directory} and
+ * {@code metadata}.
  */
 @NullMarked
 package io.mortise.kernel.cluster.member;

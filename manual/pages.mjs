@@ -17,6 +17,7 @@ const SECTIONS = {
     FRONT_PAGE,
     "docs/administration/installing",
     "docs/first-client",
+    "docs/tour",
     "docs/acknowledgements",
     "docs/console",
     "docs/migrating-",

@@ -57,7 +57,7 @@ final class ArchitectureTest {
                     in("io.mortise.kernel.runtime"),
                     "a process of its own, for a moment",
                     in("io.mortise.cli"),
-                    "sends a client's requests side by side, outside the broker (ADR 87)",
+                    "sends a client's requests side by side, outside the broker",
                     "io.mortise.manifest.Concurrently"::equals,
                     "the operator's program, and the passwords that it generates",
                     Set.of("io.mortise.operator.Main", "io.mortise.operator.cluster.ClusterSecrets")
@@ -72,7 +72,7 @@ final class ArchitectureTest {
                             ::contains,
                     "reads the operator's file and needs an event loop before any client connects",
                     "io.mortise.protocol.amqp.management.DefinitionsFile"::equals,
-                    "reads the PEM file that a client library would open (ADR 89)",
+                    "reads the PEM file that a client library would open",
                     Set.of(
                                     "io.mortise.drivers.DriverCertificates",
                                     "io.mortise.connector.kafka.PemStores",
@@ -99,7 +99,7 @@ final class ArchitectureTest {
                     "tests/runner",
                     "bench");
 
-    /** The class of a library that a module replaces (ADR 83). */
+    /** The class of a library that a module replaces. */
     private static final Map<String, String> REPLACED_CLASSES =
             Map.of("plugins/connector-iceberg", "org.apache.iceberg.util.ThreadPools");
 

@@ -75,12 +75,12 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "io.micrometer.",
                                 "io.prometheus.",
                                 "com.sun.management.", // docs/adr/0050-process-figures.md
-                                "jdk.management.", // ADR 73
+                                "jdk.management.", // the watchdog of carriers
                                 "net.jpountz.",
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",
                                 "org.xerial.snappy.")),
-                // ADR 86
+                // docs/internals/operator.md
                 new Room(
                         "operator",
                         "io.mortise.operator",

@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Compares this build with the last release. CONTRIBUTING.md describes how to renew the baseline.
+ * Compares this build with the last release. docs/internals/releasing.md describes how to renew the
+ * baseline.
  */
 final class CompatibilityTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
@@ -66,7 +67,7 @@ final class CompatibilityTest {
 
         assertThat(breaks)
                 .as(
-                        "incompatible changes since %s; see Compatibility in CONTRIBUTING.md",
+                        "incompatible changes since %s; see docs/internals/releasing.md",
                         baseline.getFileName())
                 .isEmpty();
     }

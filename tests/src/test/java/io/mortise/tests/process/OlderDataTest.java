@@ -118,7 +118,7 @@ class OlderDataTest {
     }
 
     @Test
-    void theCheckNamesTheUpgradeNotesThatApplyAndChangesNothing() throws Exception {
+    void theCheckNamesWhatTheUpgradeAffectsAndChangesNothing() throws Exception {
         try (var old = new BrokerProcess(directory)) {
             assertThat(old.launcher("config", "check")).contains("no data can be read");
             FixtureFiles.unzip(KEPT.resolve("0.8.0.zip"), old.data());
@@ -130,13 +130,7 @@ class OlderDataTest {
                     .contains(
                             "CHANGELOG.md",
                             ".jar cannot be loaded: my-files 1.0.0 needs io.mortise.spi.connector",
-                            "User:* of tenant 'default' is denied 'factory/secret'",
-                            "upgrading.md#all-brokers-in-090",
-                            "#sql-in-090",
-                            "#rocketmq-in-090",
-                            "#amqp-10-in-090")
-                    .containsPattern("do not apply: Clusters in 0.9.0;.* Packs in 0.9.0")
-                    .doesNotContain("0.8.0");
+                            "User:* of tenant 'default' is denied 'factory/secret'");
             assertThat(FixtureFiles.namesIn(old.data())).isEqualTo(files);
             assertThat(old.launcher("config", "check")).isEqualTo(notes);
         }

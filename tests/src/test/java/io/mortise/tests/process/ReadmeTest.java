@@ -14,18 +14,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Runs the README's commands in order, on free ports and in a temporary folder. The comment after a
- * client's command is its expected output. {@code .ci/fresh-machine} covers the build and {@code
- * ./mortise test}.
+ * Runs the commands of the README and the tour in order, on free ports and in a temporary folder.
+ * The comment after a client's command is its expected output. {@code .ci/fresh-machine} covers the
+ * build and {@code ./mortise test}.
  */
 @Tag("system")
 @Tag("cluster")
@@ -58,7 +61,7 @@ class ReadmeTest {
                             .getFirst()
                             .replace(":3306", ":" + mysql.port()));
 
-            for (String line : String.join("", Terminal.blocks("README.md", "")).lines().toList()) {
+            for (String line : commands()) {
                 String[] parts = line.split(" +# ", 2);
                 type(
                         terminal,
@@ -133,5 +136,11 @@ class ReadmeTest {
             Objects.requireNonNull(subscriber).await(Pattern.quote(expected));
         }
         checkedOutputs++;
+    }
+
+    private static List<String> commands() throws IOException {
+        List<String> blocks = new ArrayList<>(Terminal.blocks("README.md", ""));
+        blocks.addAll(Terminal.blocks("docs/tour.md", ""));
+        return String.join("", blocks).lines().toList();
     }
 }

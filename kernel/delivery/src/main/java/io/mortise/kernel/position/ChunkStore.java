@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
 
 /**
  * Numbered texts that belong to a name of {@link Positions}, and together are too large for the one
- * record of its snapshot (ADR 100). They are spread over further names, the buckets. Writes are not
- * atomic: the writer stores chunks first, and then commits their numbers among its positions.
+ * record of its snapshot. They are spread over further names, the buckets. Writes are not atomic:
+ * the writer stores chunks first, and then commits their numbers among its positions.
  *
  * <p>All buckets are in the shard of their owner. A backup, which copies one log at a time,
  * therefore has the chunks that its positions refer to, and one lock covers both the owner's epoch

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The rules for topics that a link owns (ADR 121). Has no state. */
+/** The rules for topics that a link owns. Has no state. */
 public final class LinkRules {
     /**
      * The configs that a linked topic must set itself. After a crash, a log with a lower durability

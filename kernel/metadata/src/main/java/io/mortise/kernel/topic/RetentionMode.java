@@ -8,7 +8,7 @@ import io.mortise.spi.broker.Topic;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The values of the topic config {@code retention.mode} (ADR 65). */
+/** The values of the topic config {@code retention.mode}. */
 public enum RetentionMode {
     /** Only the limits of time and size delete records. */
     LIMITS,

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Measures what tenants use, and tells protocols when to slow or refuse a client. The active node
- * has the totals of the cluster, and broker nodes exchange their use with it (ADR 85).
+ * has the totals of the cluster, and broker nodes exchange their use with it.
  *
  * <p>Imports {@code link}, {@code metadata}, {@code runtime} and {@code security}.
  */

@@ -11,7 +11,7 @@ import io.mortise.spi.TenantId;
 
 /**
  * The topics of AMQP's exchanges and streams that have never received a copy from another topic,
- * and to which the {@link CopyRules} therefore do not apply (ADR 109). Thread-safe.
+ * and to which the {@link CopyRules} therefore do not apply. Thread-safe.
  *
  * <p>The AMQP plugin marks a topic as {@code none} when it creates it, and replaces the mark before
  * it stores the first copy. So the records that were read from a topic include no copy if the topic

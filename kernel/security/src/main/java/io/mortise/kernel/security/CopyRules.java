@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * What the rules of one user or group mean for the topics that can hold copies and dead letters of
- * any other topic: AMQP's own, and those of RocketMQ's groups (ADR 92). A user who is denied to
- * read another topic reads them only by a rule that names them, unless they are {@link
- * CopyFreeTopics}. So does a user who is denied to read their {@link TopicOwner}.
+ * any other topic: AMQP's own, and those of RocketMQ's groups (docs/internals/security.md). A user
+ * who is denied to read another topic reads them only by a rule that names them, unless they are
+ * {@link CopyFreeTopics}. So does a user who is denied to read their {@link TopicOwner}.
  *
  * @param denied the denials that follow for such topics
  * @param exceptions the allowing rules that name such topics

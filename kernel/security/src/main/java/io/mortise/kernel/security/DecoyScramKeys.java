@@ -23,7 +23,7 @@ import java.util.function.Function;
  * Generates the salt and iteration count that SCRAM returns for an unknown user name. Real users
  * have different iteration counts and salt formats, depending on the tool that set their password.
  * Each unknown name imitates one real user, so that the response does not reveal whether the name
- * exists (ADR 66).
+ * exists.
  */
 final class DecoyScramKeys {
     private static final int DEFAULT_SALT_BYTES = 16;

@@ -27,8 +27,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The isolated tenants in the metadata (ADR 82). Other tenants have no definition: they exist while
- * they have contents. Thread-safe.
+ * The isolated tenants in the metadata. Other tenants have no definition: they exist while they
+ * have contents. Thread-safe.
  */
 public final class Tenants {
     /** The owner of the definitions. No plugin can have this id. */

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Counts the retained messages and persistent sessions of each tenant, and enforces its quotas for
- * them and its share of the heap (ADR 97). Thread-safe.
+ * them and its share of the heap. Thread-safe.
  *
  * <p>Retained messages are counted as they change. Sessions can be offloaded to an index and are
  * then not replayed, so they are counted by a periodic scan. Between two scans each admission adds

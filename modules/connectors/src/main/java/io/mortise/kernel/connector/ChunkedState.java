@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A large state of a processor, stored as a log of changes in numbered chunks (ADR 100). Confined
- * to the task's thread; methods block. After a failure, the caller closes it and loads a new one.
+ * A large state of a processor, stored as a log of changes in numbered chunks. Confined to the
+ * task's thread; methods block. After a failure, the caller closes it and loads a new one.
  *
  * <p>A commit appends chunks and then stores the new {@link #range} with its positions. Chunks
  * outside the stored range have no effect, so a crash leaves either the old or the new state. To

@@ -38,9 +38,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides on the active node where the tasks of each connector run (ADR 119). It places a
- * generation once, when that starts. To move tasks, it has their generation renewed. Thread-safe;
- * no method blocks.
+ * Decides on the active node where the tasks of each connector run. It places a generation once,
+ * when that starts. To move tasks, it has their generation renewed. Thread-safe; no method blocks.
  */
 public final class ConnectorPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorPool.class);

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Stops a connector before it reads a copy that its author must not read (ADR 109). Thread-safe.
+ * Stops a connector before it reads a copy that its author must not read. Thread-safe.
  *
  * <p>A change of rights stops a connector only after a moment. An author who is denied some topic
  * may read the topic of an exchange only while that has no copies, so the definition lists such

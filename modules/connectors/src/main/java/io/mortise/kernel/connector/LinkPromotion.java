@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** One attempt to promote topics of a link (ADR 121). Blocks. */
+/** One attempt to promote topics of a link. Blocks. */
 final class LinkPromotion {
     /** The time for which the source must not grow. */
     private static final long QUIET_MILLIS = 2_000;

@@ -26,9 +26,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to return promoted topics and moved groups to the source (ADR 121). It makes the
- * topics read-only first, so that every record that was acknowledged here is among those that it
- * waits for. Blocks.
+ * One attempt to return promoted topics and moved groups to the source. It makes the topics
+ * read-only first, so that every record that was acknowledged here is among those that it waits
+ * for. Blocks.
  */
 final class LinkReturn {
     private static final int MAX_NAMED_TOPICS = 20;

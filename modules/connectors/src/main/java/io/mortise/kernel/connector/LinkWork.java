@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The main loop of a link's task (ADR 121). It needs no transaction: the end of each log is the
- * position, and each append names the end that it expects. After any failure, the task therefore
- * starts again from the logs and the stored checkpoints.
+ * The main loop of a link's task (docs/internals/connectors.md). It needs no transaction: the end
+ * of each log is the position, and each append names the end that it expects. After any failure,
+ * the task therefore starts again from the logs and the stored checkpoints.
  */
 final class LinkWork implements TaskThread.Work {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The part of the heap that the states and tables of all processors share (ADR 100). It works with
- * estimates, because a task can fill the heap between two measurements of the broker's budget. What
- * is stored among the positions counts even while its connector does not run. Thread-safe.
+ * The part of the heap that the states and tables of all processors share. It works with estimates,
+ * because a task can fill the heap between two measurements of the broker's budget. What is stored
+ * among the positions counts even while its connector does not run. Thread-safe.
  */
 public final class ProcessorMemory {
     /** Reservations are rounded down to this unit, so that a small processor is never refused. */

@@ -8,9 +8,8 @@ import java.util.concurrent.ExecutorService;
 
 /**
  * Replaces Iceberg's class of this name, and runs all work on the calling thread. Every commit
- * loads the class, and the original registers shutdown hooks that keep the plugin loaded for ever
- * (ADR 83). It has no scheduled pool, because the connector disables the background refresh of
- * tokens.
+ * loads the class, and the original registers shutdown hooks that keep the plugin loaded for ever .
+ * It has no scheduled pool, because the connector disables the background refresh of tokens.
  */
 public final class ThreadPools {
     public static final int WORKER_THREAD_POOL_SIZE = 1;

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The one class of Iceberg that this bundle replaces (ADR 83). */
+/** The one class of Iceberg that this bundle replaces. */
 @NullMarked
 package org.apache.iceberg.util;
 

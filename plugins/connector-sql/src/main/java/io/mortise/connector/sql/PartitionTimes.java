@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the event time that each input partition has reached (ADR 94).
+ * Tracks the event time that each input partition has reached.
  *
  * <p>A partition reaches a time by a record of its own, or by waiting. A producer's batches for
  * different partitions arrive in any order, but within a few seconds of each other. So once the

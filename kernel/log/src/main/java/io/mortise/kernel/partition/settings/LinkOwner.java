@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 
-/** The topic config that makes a link the only writer of a topic (ADR 121). */
+/** The topic config that makes a link the only writer of a topic. */
 public final class LinkOwner {
     /** The name of the topic config that names the link. */
     public static final String OWNER = "link.owner";

@@ -20,8 +20,7 @@ import java.util.function.Predicate;
 /**
  * Records which topics of exchanges and streams may have received a copy: a dead letter that came
  * from a topic of {@code amq.topic}, or in a stream also what a binding or an operator has put
- * there. The kernel lets a user who is denied some topic read those that have not (ADR 109).
- * Thread-safe.
+ * there. The kernel lets a user who is denied some topic read those that have not. Thread-safe.
  *
  * <p>A topic gets the mark {@code none} when this plugin has created it, unless it has a mark
  * already. The mark {@code some} is committed before the first copy is appended. Both are

@@ -30,9 +30,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Decides which dead letters one user may send to {@code amq.topic} (ADR 109). There, a dead letter
- * can enter another topic than the one that it came from, and its readers are checked only against
- * the new address. The broker publishes dead letters in its own name.
+ * Decides which dead letters one user may send to {@code amq.topic} (docs/internals/security.md).
+ * There, a dead letter can enter another topic than the one that it came from, and its readers are
+ * checked only against the new address. The broker publishes dead letters in its own name.
  *
  * <p>A route is checked when it is created, so that an obvious mistake is refused at once. It then
  * stores its {@link RouteAuthor}, against whom each letter is checked by its origin and its target.

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Encoded;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Encoded;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Signal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;

@@ -4,10 +4,10 @@
 package io.mortise.kernel.client;
 
 import io.mortise.kernel.cluster.peer.NodeJson;
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.ConnectedClient.Activity;
 import io.mortise.spi.security.Principal;

@@ -4,7 +4,7 @@
  * The supervision of clients: bans, the detection of flapping clients, events and packet traces.
  *
  * <p>Imports {@code cluster.peer}, {@code config}, {@code delivery}, {@code delivery.append},
- * {@code link}, {@code listener}, {@code metadata}, {@code routing} and {@code runtime}.
+ * {@code stream}, {@code listener}, {@code metadata}, {@code routing} and {@code runtime}.
  *
  * <ul>
  *   <li>A ban applies from the moment at which it is committed, also after a restart, until it

@@ -3,9 +3,9 @@
 package io.mortise.kernel.node;
 
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.stream.NodeStream;
 
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,7 @@
  * kernel does not import.
  *
  * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code cluster.peer}, {@code config},
- * {@code delivery}, {@code held}, {@code link}, {@code listener}, {@code metadata}, {@code
+ * {@code delivery}, {@code held}, {@code stream}, {@code listener}, {@code metadata}, {@code
  * metrics}, {@code mirror}, {@code partition}, {@code partition.settings}, {@code plugin}, {@code
  * position}, {@code queue}, {@code quota}, {@code runtime}, {@code session}, {@code topic}, {@code
  * traffic}.

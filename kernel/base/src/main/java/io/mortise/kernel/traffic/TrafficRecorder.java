@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.traffic;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Signal;
 import io.mortise.kernel.traffic.TrafficReport.ClientUse;
 import io.mortise.kernel.traffic.TrafficReport.TopicUse;
 import io.mortise.spi.runtime.Clock;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.traffic;
 
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Wire;
 import io.netty.buffer.ByteBuf;
 
 import java.util.Comparator;

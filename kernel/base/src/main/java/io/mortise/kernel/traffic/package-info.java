@@ -5,7 +5,7 @@
  * synchronization, and a sampler collects the counts every few seconds, at a cost that depends only
  * on the clients that were active.
  *
- * <p>Imports {@code link} and {@code routing}.
+ * <p>Imports {@code stream} and {@code routing}.
  */
 @NullMarked
 package io.mortise.kernel.traffic;

@@ -4,12 +4,12 @@
 package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.peer.PeerException;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.plugin.MemberBundles;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Scheduler;

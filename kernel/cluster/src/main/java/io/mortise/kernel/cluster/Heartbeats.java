@@ -4,8 +4,8 @@
 package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.peer.NodeJson;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;

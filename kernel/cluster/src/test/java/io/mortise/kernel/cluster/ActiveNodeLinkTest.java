@@ -10,8 +10,8 @@ import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
 import io.mortise.kernel.config.MetadataConfig.Peer;
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.testing.FreePorts;
 

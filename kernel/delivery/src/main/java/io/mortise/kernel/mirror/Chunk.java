@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.mirror;
 
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.record.StoredPrefix;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.netty.buffer.ByteBuf;

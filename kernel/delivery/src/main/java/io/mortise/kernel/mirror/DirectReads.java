@@ -3,12 +3,12 @@
 package io.mortise.kernel.mirror;
 
 import io.mortise.kernel.delivery.read.ReadSource;
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.mirror.MirrorFrames.Batches;
 import io.mortise.kernel.mirror.MirrorFrames.Read;
 import io.mortise.kernel.mirror.MirrorFrames.ReadResult;
 import io.mortise.kernel.mirror.MirrorFrames.ReadStored;
 import io.mortise.kernel.record.StoredPrefix;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;

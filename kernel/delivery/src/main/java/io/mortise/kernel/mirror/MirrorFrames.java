@@ -4,10 +4,10 @@
 package io.mortise.kernel.mirror;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition.AbortedTransaction;
 import io.mortise.spi.broker.Partition.EpochEnd;

@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.read.ReadSource;
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.mirror.MirrorFrames.Batches;
 import io.mortise.kernel.mirror.MirrorFrames.FetchPostings;
 import io.mortise.kernel.mirror.MirrorFrames.FindOffset;
@@ -22,6 +21,7 @@ import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.runtime.PluginResources;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

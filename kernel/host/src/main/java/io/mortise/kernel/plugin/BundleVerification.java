@@ -77,7 +77,7 @@ final class BundleVerification {
         var warnings = new ArrayList<String>();
         try {
             if (faults.isEmpty()) {
-                warnings.addAll(LinkCheck.warnings(file, contents, exports, loader));
+                warnings.addAll(LinkageCheck.warnings(file, contents, exports, loader));
             }
         } catch (IOException unreadable) {
             throw unreadable(file, unreadable);

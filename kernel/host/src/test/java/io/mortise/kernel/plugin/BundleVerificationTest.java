@@ -252,7 +252,7 @@ class BundleVerificationTest {
                                 "1.0.0",
                                 "jdk.jfr.FlightRecorder.isAvailable();"
                                         + " org.junit.jupiter.api.Assertions.fail();")
-                        .header(LinkCheck.EXTERNAL_PACKAGES, "org.junit");
+                        .header(LinkageCheck.EXTERNAL_PACKAGES, "org.junit");
         assertThat(findings(bundle)).isEmpty();
     }
 

@@ -5,13 +5,13 @@ package io.mortise.kernel.metadata;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.metadata.MetadataFrames.Committed;
 import io.mortise.kernel.metadata.MetadataFrames.Propose;
 import io.mortise.kernel.metadata.MetadataFrames.Proposed;
 import io.mortise.kernel.metadata.MetadataFrames.Snapshot;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Uplink;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@
  * records, a {@link io.mortise.kernel.metadata.MetadataLog} commits them, and only the replay of
  * committed records changes the immutable image that all threads read.
  *
- * <p>Imports {@code compaction}, {@code link}, {@code runtime} and {@code tier}.
+ * <p>Imports {@code compaction}, {@code stream}, {@code runtime} and {@code tier}.
  *
  * <ul>
  *   <li>The same records produce the same state, committed records survive a power loss, and no

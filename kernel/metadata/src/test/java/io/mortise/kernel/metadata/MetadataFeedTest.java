@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Uplink;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.netty.channel.embedded.EmbeddedChannel;

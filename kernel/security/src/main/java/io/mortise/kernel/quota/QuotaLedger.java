@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.quota;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.quota.QuotaFrames.Total;
 import io.mortise.kernel.quota.QuotaFrames.Totals;
 import io.mortise.kernel.quota.QuotaFrames.Use;
 import io.mortise.kernel.quota.QuotaFrames.UseReport;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
 
 import java.util.ArrayList;
 import java.util.HashMap;

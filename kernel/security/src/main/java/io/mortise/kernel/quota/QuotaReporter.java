@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.quota;
 
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.quota.QuotaFrames.Total;
 import io.mortise.kernel.quota.QuotaFrames.Totals;
 import io.mortise.kernel.quota.QuotaFrames.Use;
 import io.mortise.kernel.quota.QuotaFrames.UseReport;
+import io.mortise.kernel.stream.NodeStream;
 
 import java.util.Iterator;
 import java.util.List;

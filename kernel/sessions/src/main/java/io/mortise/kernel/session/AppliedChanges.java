@@ -5,10 +5,10 @@ package io.mortise.kernel.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Encoded;
-import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Encoded;
+import io.mortise.kernel.stream.Reply;
 import io.mortise.spi.Refusal;
 
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.Encoded;
-import io.mortise.kernel.link.Request;
 import io.mortise.kernel.session.LendingFrames.Unstored;
+import io.mortise.kernel.stream.Encoded;
+import io.mortise.kernel.stream.Request;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.netty.buffer.ByteBuf;

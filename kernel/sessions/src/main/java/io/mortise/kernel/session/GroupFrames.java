@@ -5,8 +5,8 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.ShareStrategy;
 import io.netty.buffer.ByteBuf;

@@ -3,10 +3,10 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.netty.buffer.ByteBuf;

@@ -4,8 +4,6 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.session.LookupFrames.FindRetained;
 import io.mortise.kernel.session.LookupFrames.Found;
@@ -14,6 +12,8 @@ import io.mortise.kernel.session.LookupFrames.LoadedRetained;
 import io.mortise.kernel.session.LookupFrames.RetainedPage;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 

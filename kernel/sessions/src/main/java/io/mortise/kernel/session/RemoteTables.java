@@ -5,10 +5,10 @@ package io.mortise.kernel.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.session.LookupFrames.FindNewestTable;
 import io.mortise.kernel.session.LookupFrames.LoadTable;
 import io.mortise.kernel.session.LookupFrames.Table;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.TenantId;
 
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.SingleMessage;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.TenantId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.Request;
+import io.mortise.kernel.stream.Request;
 
 /** A request about one lent session, whose number begins the body. */
 interface SessionFrame extends Request {

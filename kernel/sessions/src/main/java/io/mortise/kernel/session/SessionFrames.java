@@ -4,9 +4,9 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Signal;
 
 import java.util.ArrayDeque;
 import java.util.Collection;

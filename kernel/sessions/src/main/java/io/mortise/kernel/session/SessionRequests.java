@@ -4,13 +4,13 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.publish.MessageLane;
-import io.mortise.kernel.link.Encoded;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
 import io.mortise.kernel.session.SessionFrames.Answered;
 import io.mortise.kernel.session.SessionFrames.Change;
 import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.stream.Encoded;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
 import io.mortise.spi.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -4,7 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.RecordView;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;

@@ -8,7 +8,7 @@
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
  * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code delivery.publish},
- * {@code link}, {@code mirror}, {@code postings}, {@code queue}, {@code queue.core}, {@code
+ * {@code stream}, {@code mirror}, {@code postings}, {@code queue}, {@code queue.core}, {@code
  * record}, {@code routing}, {@code runtime}, {@code state} and {@code timer}.
  *
  * <ul>

@@ -6,7 +6,7 @@ package io.mortise.kernel.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.MemoryPartition;
-import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;

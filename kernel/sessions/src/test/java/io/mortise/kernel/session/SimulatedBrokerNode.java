@@ -9,11 +9,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.MemoryTopics;
-import io.mortise.kernel.link.Encoded;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.mirror.MirrorSource;
 import io.mortise.kernel.mirror.Mirrors;
+import io.mortise.kernel.stream.Encoded;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.netty.buffer.Unpooled;
 

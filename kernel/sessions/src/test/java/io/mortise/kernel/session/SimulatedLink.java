@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

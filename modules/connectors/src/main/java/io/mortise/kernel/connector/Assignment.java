@@ -8,8 +8,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.kernel.connector.ConnectorStatus.TaskStatus;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.position.Chunks;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;

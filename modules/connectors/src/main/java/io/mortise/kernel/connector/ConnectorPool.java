@@ -4,10 +4,10 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.Clock;

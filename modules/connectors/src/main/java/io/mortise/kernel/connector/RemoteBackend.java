@@ -5,9 +5,9 @@ package io.mortise.kernel.connector;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.position.Chunks;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;

@@ -11,10 +11,10 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

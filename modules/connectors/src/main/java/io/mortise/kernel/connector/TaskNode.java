@@ -6,11 +6,11 @@ package io.mortise.kernel.connector;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.kernel.connector.settings.SecretReferences;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.runtime.Stages;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Op;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;

@@ -3,13 +3,13 @@
 package io.mortise.kernel.ingest;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.record.BatchStub;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.Rewrite;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.protocol.AppendStream.Result;
 import io.mortise.spi.security.Principal;

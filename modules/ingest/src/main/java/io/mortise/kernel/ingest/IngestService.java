@@ -3,11 +3,11 @@
 package io.mortise.kernel.ingest;
 
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
 

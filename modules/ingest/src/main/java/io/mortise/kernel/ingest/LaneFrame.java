@@ -7,8 +7,8 @@ import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.ingest.IngestFrames.Append;
 import io.mortise.kernel.ingest.IngestFrames.Entry;
 import io.mortise.kernel.ingest.IngestFrames.Group;
-import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.partition.settings.WritePath;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.protocol.AppendStream.Result;
 

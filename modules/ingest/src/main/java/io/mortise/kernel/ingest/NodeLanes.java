@@ -6,13 +6,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.ingest.IngestFrames.StoreState;
-import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.node.BrokerNode;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.remote.PackWriter;
 import io.mortise.kernel.remote.service.ObjectStoreService;
+import io.mortise.kernel.stream.NodeStream;
+import io.mortise.kernel.stream.Signal;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
 import io.netty.channel.Channel;

@@ -3,11 +3,11 @@
 package io.mortise.kernel.ingest;
 
 import io.mortise.kernel.ingest.IngestFrames.Append;
-import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.partition.settings.WritePath;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.PackAdmission;
+import io.mortise.kernel.stream.Reply;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;

@@ -4,7 +4,7 @@ package io.mortise.kernel.ingest;
 
 import io.mortise.kernel.ingest.AdmittedFrame.Slot;
 import io.mortise.kernel.ingest.IngestFrames.Client;
-import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition;

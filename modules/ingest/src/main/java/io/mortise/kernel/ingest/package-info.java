@@ -5,7 +5,7 @@
  * that.
  *
  * <p>Imports {@code admin}, {@code cluster}, {@code config}, {@code delivery.append}, {@code
- * delivery.message}, {@code delivery.publish}, {@code link}, {@code mirror}, {@code node}, {@code
+ * delivery.message}, {@code delivery.publish}, {@code stream}, {@code mirror}, {@code node}, {@code
  * partition}, {@code partition.callback}, {@code partition.settings}, {@code record}, {@code
  * remote}, {@code remote.service}, {@code runtime}.
  *

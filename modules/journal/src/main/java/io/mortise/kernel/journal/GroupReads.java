@@ -6,10 +6,10 @@ package io.mortise.kernel.journal;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.journal.JournalFrames.ReadPack;
-import io.mortise.kernel.link.Request;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.GroupPacks;
+import io.mortise.kernel.stream.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.netty.buffer.ByteBuf;

@@ -3,11 +3,11 @@
 
 package io.mortise.kernel.journal;
 
-import io.mortise.kernel.link.Body;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Request;
-import io.mortise.kernel.link.Signal;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Body;
+import io.mortise.kernel.stream.Op;
+import io.mortise.kernel.stream.Request;
+import io.mortise.kernel.stream.Signal;
+import io.mortise.kernel.stream.Wire;
 import io.netty.buffer.ByteBuf;
 
 /** The bodies on a stream to a journal node. */

@@ -5,8 +5,8 @@ package io.mortise.kernel.journal;
 
 import io.mortise.kernel.journal.JournalFrames.LedgerOffset;
 import io.mortise.kernel.journal.JournalFrames.PutPack;
-import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.remote.RecentLatency;
+import io.mortise.kernel.stream.Reply;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;

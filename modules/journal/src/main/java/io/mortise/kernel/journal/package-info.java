@@ -6,7 +6,7 @@
  * the puts and reads of their packs.
  *
  * <p>Imports {@code admin}, {@code cluster}, {@code cluster.member}, {@code cluster.peer}, {@code
- * cluster.replication}, {@code config}, {@code ingest}, {@code link}, {@code listener}, {@code
+ * cluster.replication}, {@code config}, {@code ingest}, {@code stream}, {@code listener}, {@code
  * metadata}, {@code node}, {@code partition}, {@code partition.core}, {@code partition.read},
  * {@code partition.settings}, {@code record}, {@code remote}, {@code remote.service}, {@code
  * runtime}, {@code topic}.

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.delivery.message;
 
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.broker.Address;
 import io.netty.buffer.ByteBuf;
 

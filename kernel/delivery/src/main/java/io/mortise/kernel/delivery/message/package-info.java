@@ -3,7 +3,7 @@
 /**
  * Views of stored records as messages, and the values that identify a position in a log.
  *
- * <p>Imports {@code link}, {@code record}, {@code routing}.
+ * <p>Imports {@code stream}, {@code record}, {@code routing}.
  */
 @NullMarked
 package io.mortise.kernel.delivery.message;

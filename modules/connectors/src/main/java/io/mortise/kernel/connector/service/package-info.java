@@ -5,7 +5,7 @@
  *
  * <p>Imports {@code admin}, {@code audit}, {@code cluster}, {@code config}, {@code connector},
  * {@code connector.convert}, {@code connector.settings}, {@code delivery}, {@code held}, {@code
- * link}, {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code
+ * stream}, {@code metadata}, {@code metrics}, {@code node}, {@code plugin}, {@code runtime}, {@code
  * security}, {@code topic}.
  */
 @NullMarked

@@ -7,6 +7,6 @@
  * <p>Imports {@code runtime}. Tested by {@code NodeStreamTest}.
  */
 @NullMarked
-package io.mortise.kernel.link;
+package io.mortise.kernel.stream;
 
 import org.jspecify.annotations.NullMarked;

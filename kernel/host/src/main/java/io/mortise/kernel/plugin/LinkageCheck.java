@@ -26,7 +26,7 @@ import java.util.zip.ZipInputStream;
  * members they use, and all their supertypes. It does not look into the methods of nested
  * libraries, because most libraries refer to optional ones.
  */
-final class LinkCheck {
+final class LinkageCheck {
     /** The manifest header that lists the packages which a plugin loads from elsewhere. */
     static final String EXTERNAL_PACKAGES = "Mortise-External-Packages";
 
@@ -52,7 +52,7 @@ final class LinkCheck {
 
     private final Set<String> unlistedJars = new TreeSet<>();
 
-    private LinkCheck(BundleContents contents, SystemExports exports, ClassLoader broker) {
+    private LinkageCheck(BundleContents contents, SystemExports exports, ClassLoader broker) {
         this.exports = exports;
         this.broker = broker;
         this.title = contents.descriptor().title();
@@ -69,7 +69,7 @@ final class LinkCheck {
     static List<String> warnings(
             BundleFile file, BundleContents contents, SystemExports exports, ClassLoader broker)
             throws IOException {
-        var check = new LinkCheck(contents, exports, broker);
+        var check = new LinkageCheck(contents, exports, broker);
         try (var in = new ZipInputStream(file.stream())) {
             check.read(in, true);
         }

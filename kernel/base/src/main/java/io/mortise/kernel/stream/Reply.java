@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.mortise.kernel.link;
+package io.mortise.kernel.stream;
 
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;

@@ -12,8 +12,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * The messages of one partition that are in flight until a wall-clock time, independently of any
- * consumer (docs/adr/0069-leases-in-the-queue-log.md). Confined to the queue's executor ({@code
- * QueueExecutor}).
+ * consumer. Confined to the queue's executor ({@code QueueExecutor}).
  */
 public final class Leases {
     private final Backlog backlog;

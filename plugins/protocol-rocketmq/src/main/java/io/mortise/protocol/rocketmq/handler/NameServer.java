@@ -30,7 +30,7 @@ import java.util.function.Function;
 
 /**
  * Handles name server requests. Every route points to the listener that received the request, under
- * a single broker name (docs/adr/0058-rocketmq-on-one-port.md).
+ * a single broker name (docs/internals/protocols.md).
  */
 final class NameServer implements Registration {
     /** The topic whose route producers use for a topic that their first send will create. */

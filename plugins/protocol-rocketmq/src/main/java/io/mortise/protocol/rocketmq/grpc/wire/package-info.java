@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Encodes and decodes the {@code apache.rocketmq.v2} messages that the broker uses, by field
- * number. Performs no I/O. docs/adr/0059-grpc-without-stubs.md explains why there are no generated
- * classes.
+ * number. Performs no I/O. docs/internals/protocols.md explains why there are no generated classes.
  */
 @NullMarked
 package io.mortise.protocol.rocketmq.grpc.wire;

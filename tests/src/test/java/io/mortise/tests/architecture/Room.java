@@ -74,7 +74,7 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "org.apache.ratis.",
                                 "io.micrometer.",
                                 "io.prometheus.",
-                                "com.sun.management.", // docs/adr/0050-process-figures.md
+                                "com.sun.management.", // the CPU time and open files of the process
                                 "jdk.management.", // the watchdog of carriers
                                 "net.jpountz.",
                                 "com.github.luben.zstd.",

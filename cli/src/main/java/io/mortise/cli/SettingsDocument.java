@@ -10,13 +10,15 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+
+import io.mortise.manifest.InvalidManifestException;
+import io.mortise.manifest.YamlReader;
 
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -53,44 +55,48 @@ final class SettingsDocument {
         if (text.isBlank()) {
             throw CommandFailure.misused(file + " is empty");
         }
-        if (text.stripLeading().startsWith("```")) {
-            throw fault(
-                    1,
-                    "``` is a Markdown code fence, not part of the settings: remove these lines");
-        }
         if (!yaml && (name.endsWith(".properties") || PROPERTY.matcher(text).matches())) {
             return properties(text);
         }
         boolean json = !yaml && (name.endsWith(".json") || OBJECT.matcher(text).lookingAt());
-        try (JsonParser parser =
-                json ? JSON.createParser(text) : new YAMLFactory().createParser(text)) {
+        return json ? json(text) : yaml(text);
+    }
+
+    private ObjectNode yaml(String text) {
+        List<JsonNode> documents;
+        try {
+            documents = YamlReader.readAsText(file.toString(), text);
+        } catch (InvalidManifestException malformed) {
+            throw CommandFailure.misused(malformed.getMessage());
+        }
+        if (documents.size() == 1 && documents.getFirst() instanceof ObjectNode object) {
+            return object;
+        }
+        throw CommandFailure.misused(
+                file
+                        + " does not contain one document of the form 'key: value', with an"
+                        + " ordinary space after each colon");
+    }
+
+    private ObjectNode json(String text) {
+        try (JsonParser parser = JSON.createParser(text)) {
             parser.nextToken();
-            if (node(parser) instanceof ObjectNode object) {
-                if (parser.nextToken() != null) {
-                    throw fault(parser, "unexpected content after the end of the settings");
-                }
-                return object;
+            if (!(node(parser) instanceof ObjectNode object)) {
+                throw CommandFailure.misused(file + " does not contain a JSON object");
+            } else if (parser.nextToken() != null) {
+                throw fault(parser, "unexpected content after the end of the settings");
             }
-            throw CommandFailure.misused(
-                    file
-                            + (json
-                                    ? " does not contain a JSON object"
-                                    : " does not contain settings of the form 'key: value'")
-                            + (text.indexOf('\u00A0') < 0
-                                    ? ""
-                                    : "; it contains non-breaking spaces (U+00A0): replace them"
-                                            + " with ordinary spaces"));
+            return object;
         } catch (JsonProcessingException malformed) {
-            throw json ? noJson(malformed) : noYaml(malformed);
+            throw fault(
+                    malformed.getLocation().getLineNr(),
+                    "invalid JSON: " + malformed.getOriginalMessage());
         } catch (IOException failed) {
             throw CommandFailure.unreadable(file, failed);
         }
     }
 
     private JsonNode node(JsonParser parser) throws IOException {
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-            throw fault(parser, "'*" + parser.getText() + "' needs quotes");
-        }
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
             return object(parser);
@@ -129,34 +135,6 @@ final class SettingsDocument {
 
     private CommandFailure fault(int line, String what) {
         return CommandFailure.misused(file + " line " + line + ": " + what);
-    }
-
-    private CommandFailure noJson(JsonProcessingException malformed) {
-        return fault(
-                malformed.getLocation().getLineNr(),
-                "invalid JSON: " + malformed.getOriginalMessage());
-    }
-
-    /**
-     * Converts a YAML error. The parser's message quotes the surrounding lines and ends with the
-     * location of the error.
-     */
-    private CommandFailure noYaml(JsonProcessingException malformed) {
-        String said = malformed.getOriginalMessage();
-        int place = Math.max(0, said.lastIndexOf("\n in '"));
-        String line = said.substring(place).replaceAll("(?s).*?, line ([0-9]+),.*", "$1");
-        String problem = said.substring(0, place);
-        problem = problem.substring(problem.lastIndexOf("^\n") + 1).replaceAll("\\s+", " ").strip();
-        return CommandFailure.misused(
-                file
-                        + (line.matches("[0-9]+") ? " line " + line : "")
-                        + ": "
-                        + (said.contains("(TAB)")
-                                ? "found a tab where YAML allows only spaces"
-                                : "invalid YAML: "
-                                        + (problem.isEmpty() ? said : problem)
-                                        + " (text with one of :{}[]*&@#\\ in it may need"
-                                        + " 'quotes')"));
     }
 
     private ObjectNode properties(String text) {

@@ -5,7 +5,9 @@ package io.mortise.cli;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
+import picocli.CommandLine.UnmatchedArgumentException;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -41,9 +43,6 @@ final class UnknownWord {
                     Map.entry("health", "status"),
                     Map.entry("stop", "help start"));
 
-    /** Commands at this edit distance or more are not suggested. */
-    private static final int FAR = 3;
-
     private UnknownWord() {}
 
     /** Returns the one-line error message for an unknown subcommand of {@code command}. */
@@ -65,33 +64,8 @@ final class UnknownWord {
         if (top && KNOWN_ELSEWHERE.containsKey(wanted)) {
             return KNOWN_ELSEWHERE.get(wanted);
         }
-        String best = null;
-        int least = FAR;
-        for (String name : command.getSubcommands().keySet()) {
-            int distance = name.startsWith(wanted) ? 1 : distance(name, wanted);
-            if (distance < least && distance < name.length()) {
-                best = name;
-                least = distance;
-            }
-        }
-        return best;
-    }
-
-    /** Returns the Levenshtein distance between two strings. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int substituted = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(substituted, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[b.length()];
+        List<String> similar =
+                new UnmatchedArgumentException(command, List.of(wanted)).getSuggestions();
+        return similar.isEmpty() ? null : similar.getFirst();
     }
 }

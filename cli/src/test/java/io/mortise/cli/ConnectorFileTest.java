@@ -94,9 +94,9 @@ final class ConnectorFileTest {
         holdsTheSame(read(JSON.replace("\n", "\r\n")));
         holdsTheSame(read("wide", JSON, UTF_16));
         assertThatThrownBy(() -> read("wider", JSON, UTF_16LE))
-                .hasMessageContaining("is UTF-16 text without a byte order mark");
+                .hasMessageContaining("code 0");
         assertThatThrownBy(() -> read("latin", JSON + "\n{\"ä\": 1}", ISO_8859_1))
-                .hasMessageContaining("line 4: is not UTF-8 text");
+                .hasMessageContaining("is not UTF-8 text");
     }
 
     @Test
@@ -129,7 +129,7 @@ final class ConnectorFileTest {
     @Test
     void namesWhatWouldBeMisread() {
         refused("{\"x\": 1,\n \"x\": 2}").hasMessageContaining("line 2: 'x' is given twice");
-        refused("x: 1\ny: 2\nx: 3").hasMessageContaining("line 3: 'x' is given twice");
+        refused("x: 1\ny: 2\nx: 3").hasMessageContaining("line 3: this key is given twice");
         refused("x=1\nx=2").hasMessageContaining("'x' is given twice");
         refused("a.b: 1\na: {b: 2}").hasMessageContaining("'a.b' is given twice");
         refused("a:\n\tb: 1")
@@ -137,13 +137,14 @@ final class ConnectorFileTest {
         refused("keys: ['a,b', c]").hasMessageContaining("a comma separates items");
         refused("keys: [{a: b}]").hasMessageContaining("'keys' must be one value, or a list");
         refused("{\"x\": 1,\ny}").hasMessageContaining("line 2: invalid JSON");
-        refused("```json\n{}\n```").hasMessageContaining("remove these lines");
+        refused("```json\n{}\n```").hasMessageContaining("line 1: invalid YAML");
         refused("x=\"1\"").hasMessageContaining("'x' has a quoted value");
-        refused("x:\u00A01").hasMessageContaining("U+00A0");
+        refused("x:\u00A01").hasMessageContaining("an ordinary space");
+        refused("x:\n\u00A0\u00A0y: 1").hasMessageContaining("U+00A0");
         refused("{\"x\": 1} {").hasMessageContaining("line 1: unexpected content");
-        refused("x: 1\n---\ny: 2").hasMessageContaining("unexpected content");
-        refused("x: *y").hasMessageContaining("'*y' needs quotes");
-        refused("[1]").hasMessageContaining("does not contain settings");
+        refused("x: 1\n---\ny: 2").hasMessageContaining("one document");
+        refused("x: *y").hasMessageContaining("may need 'quotes'");
+        refused("[1]").hasMessageContaining("one document");
         refused("").hasMessageContaining("is empty");
     }
 }

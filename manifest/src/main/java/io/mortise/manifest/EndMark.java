@@ -5,7 +5,7 @@ package io.mortise.manifest;
 /**
  * The two comments by which a truncated export is recognized. Most prefixes of an export are valid
  * manifests in which omitted fields have their defaults, such as {@code operation: all}. They are
- * comments so that release 0.7.0 and other YAML tools can still read the file.
+ * comments so that other YAML tools can still read the file.
  */
 final class EndMark {
     private static final String END = "# end of export";
@@ -29,8 +29,8 @@ final class EndMark {
         int announced = 0;
         for (String line : text.lines().toList()) {
             number++;
-            String content = (line.startsWith("\uFEFF") ? line.substring(1) : line).stripTrailing();
-            if (content.equals(ANNOUNCEMENT)) {
+            String content = line.stripTrailing();
+            if (content.endsWith(ANNOUNCEMENT)) {
                 requireEnded(source, announced);
                 announced = number;
             } else if (content.stripLeading().equals(END)) {

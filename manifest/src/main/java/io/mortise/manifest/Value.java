@@ -3,6 +3,8 @@
 package io.mortise.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,21 @@ sealed interface Value {
 
     /** A value of a mapping, with the line of its key. */
     record Entry(int line, Value value) {}
+
+    /** Returns a JSON tree whose scalars are texts or null. */
+    default JsonNode asText() {
+        JsonNodeFactory nodes = JsonNodeFactory.instance;
+        return switch (this) {
+            case Scalar it -> it.text() == null ? nodes.nullNode() : nodes.textNode(it.text());
+            case Sequence it ->
+                    nodes.arrayNode().addAll(it.items().stream().map(Value::asText).toList());
+            case Mapping it -> {
+                ObjectNode object = nodes.objectNode();
+                it.entries().forEach((key, entry) -> object.set(key, entry.value().asText()));
+                yield object;
+            }
+        };
+    }
 
     /** Converts a JSON tree. */
     static Value of(JsonNode json) {

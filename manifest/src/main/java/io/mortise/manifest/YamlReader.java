@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.manifest;
 
+import org.yaml.snakeyaml.reader.ReaderException;
+import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -27,7 +29,7 @@ import java.util.regex.Pattern;
  * Reads the documents of a YAML text, with aliases and merge keys resolved. Messages never quote
  * the text, because a syntax error is often in an unquoted password.
  */
-final class YamlReader {
+public final class YamlReader {
     /** The maximum number of values, in which an alias counts as all that it stands for. */
     private static final int MAX_VALUES = 1_000_000;
 
@@ -41,9 +43,8 @@ final class YamlReader {
                     "(?s)(,? but found|(?<=found character|escape character|tag handle|character"
                             + " found)| in URI).*");
 
-    private static final Pattern QUOTED_OR_COMMENT =
-            Pattern.compile("\"[^\"]*+\"|'[^']*+'|(^|\\s)#.*");
-    private static final Pattern JSON_COMMENT = Pattern.compile("(^|[\\s,{\\[])/[/*]");
+    /** Matches a space other than U+0020, or a format character such as a byte order mark. */
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Z}\\p{Cf}&&[^ ]]");
 
     private record Anchor(Value value, int size) {}
 
@@ -59,38 +60,31 @@ final class YamlReader {
         this.parser = new ParserImpl(new StreamReader(text), options);
     }
 
+    /**
+     * Returns the documents that are not empty, with every single value as text, exactly as written.
+     *
+     * @throws InvalidManifestException if the text is not valid YAML
+     */
+    public static List<JsonNode> readAsText(String source, String text) {
+        return read(source, text).stream().map(Value::asText).toList();
+    }
+
     /** Returns the documents that are not empty. */
     static List<Value> read(String source, String text) {
         var reader = new YamlReader(source, text);
         try {
-            reader.checkCharacters(text);
             return reader.documents();
         } catch (MarkedYAMLException malformed) {
-            throw reader.syntaxError(malformed, text);
+            throw reader.syntaxError(malformed);
+        } catch (ReaderException malformed) {
+            throw reader.error(
+ (int) text.lines().takeWhile(line -> line.indexOf(malformed.getCodePoint()) < 0).count() + 1, "YAML does not allow the character U+%04X".formatted(malformed.getCodePoint()));
         } catch (YAMLException malformed) {
             throw reader.error(0, "invalid YAML");
         }
     }
 
-    private void checkCharacters(String text) {
-        int line = 1;
-        boolean indentation = true;
-        for (int i = 0; i < text.length(); ) {
-            int character = text.codePointAt(i);
-            if (!StreamReader.isPrintable(character)) {
-                throw error(line, "YAML does not allow the character U+%04X".formatted(character));
-            } else if (indentation && character == 0xA0) {
-                throw error(line, "the indentation has non-breaking spaces: use ordinary spaces");
-            } else if (indentation && character == 0xFEFF && i > 0) {
-                throw error(line, "a byte order mark is allowed only at the start of the file");
-            }
-            line += character == '\n' ? 1 : 0;
-            indentation = character == '\n' || (indentation && character == ' ');
-            i += Character.charCount(character);
-        }
-    }
-
-    private InvalidManifestException syntaxError(MarkedYAMLException malformed, String text) {
+    private InvalidManifestException syntaxError(MarkedYAMLException malformed) {
         int line = malformed.getProblemMark().getLine() + 1;
         if (malformed.getProblem().contains("(TAB)")) {
             return error(line, "found a tab where YAML allows only spaces");
@@ -99,34 +93,13 @@ final class YamlReader {
                 malformed.getContextMark() == null
                         ? line
                         : malformed.getContextMark().getLine() + 1;
-        // The parser notices these mistakes only at a later token, so the nearest one is reported.
-        List<String> lines = text.lines().limit(line).toList();
-        for (int i = lines.size(); i >= Math.max(1, start - 1); i--) {
-            String mistake = findPastingMistake(lines.get(i - 1));
-            if (mistake != null) {
-                return error(i, "invalid YAML: " + mistake);
-            }
-        }
         return error(
                 line,
-                "invalid YAML: %s%s; %s"
+                "invalid YAML: %s%s; %s, and pasted text may have non-breaking spaces"
                         .formatted(
                                 QUOTATION.matcher(malformed.getProblem()).replaceFirst(""),
                                 start == line ? "" : ", in what begins on line " + start,
                                 QUOTES));
-    }
-
-    /** Describes what a line has from a web page or from JSON with comments, or returns null. */
-    private static @Nullable String findPastingMistake(String line) {
-        String syntax = QUOTED_OR_COMMENT.matcher(line).replaceAll("").strip();
-        if (syntax.startsWith("```")) {
-            return "this line is a Markdown fence: remove it";
-        } else if (syntax.contains(":\u00A0")) {
-            return "a non-breaking space follows ':': use an ordinary space";
-        } else if (JSON_COMMENT.matcher(syntax).find()) {
-            return "// and /* do not begin a comment: use #, or remove it";
-        }
-        return null;
     }
 
     private List<Value> documents() {
@@ -209,6 +182,8 @@ final class YamlReader {
             String name = key instanceof Value.Scalar scalar ? scalar.text() : null;
             if (name == null) {
                 throw error(key.line(), "a key must be text; " + QUOTES);
+            } else if (INVISIBLE.matcher(name).lookingAt()) {
+                throw error(key.line(), "this key begins with the invisible character U+%04X".formatted(name.codePointAt(0)));
             }
             Value.Entry earlier = entries.put(name, new Value.Entry(key.line(), value(depth + 1)));
             if (earlier != null) {

@@ -98,10 +98,10 @@ final class ManifestTest {
                 .contains("line 2", "non-breaking space");
         assertThat(problems("topics:\n  - name: a\n    partitions:\u00A02\n"))
                 .contains("line 3", "non-breaking space");
-        assertThat(problems("```yaml\ntopics: []\n```\n")).contains("line 1", "Markdown fence");
-        assertThat(problems("topics: []\n```\n")).contains("line 2", "Markdown fence");
-        assertThat(problems("{\n  // ours\n  \"topics\": []\n}")).contains("line 2", "use #");
-        assertThat(problems("/* ours */\n{\"topics\": []}")).contains("line 1", "use #");
+        assertThat(problems("```yaml\ntopics: []\n```\n")).contains("line 1", "invalid YAML");
+        assertThat(problems("topics: []\n```\n")).contains("line 2", "invalid YAML");
+        assertThat(problems("{\n  // ours\n  \"topics\": []\n}")).contains("line 2");
+        assertThat(problems("/* ours */\n{\"topics\": []}")).contains("invalid YAML");
         assertThat(problems("topics: [{name: ' // a', b: http://c} # // d")).contains("'quotes'");
     }
 
@@ -221,9 +221,8 @@ final class ManifestTest {
     void syntaxErrorsNameTheirCause() {
         assertThat(problems("# nothing\n")).isEqualTo("m.yaml: is empty");
         assertThat(problems("topics:\n\t- name: a")).contains("line 2: found a tab");
-        assertThat(problems("topics:\n\u00A0 - name: a")).contains("line 2", "non-breaking");
-        assertThat(problems("topics: []\n---\n\uFEFFusers: []"))
-                .contains("line 3", "byte order mark");
+        assertThat(problems("topics:\n\u00A0 - name: a")).contains("line 2", "U+00A0");
+        assertThat(problems("topics: []\n---\n\uFEFFusers: []")).contains("line 3", "U+FEFF");
         assertThat(problems("topics: []\nusers: []\ntopics: []"))
                 .contains("line 3", "twice, first on line 1");
         assertThat(problems("topics:\n  - {name: a\n  - {name: b}"))

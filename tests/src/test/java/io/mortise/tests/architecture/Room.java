@@ -79,7 +79,8 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "net.jpountz.",
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",
-                                "org.xerial.snappy.")),
+                                "org.xerial.snappy.",
+"org.yaml.snakeyaml.reader.")),
                 // docs/internals/operator.md
                 new Room(
                         "operator",
@@ -101,7 +102,7 @@ record Room(String folder, String root, List<String> mayUse) {
                 new Room(
                         "cli",
                         "io.mortise.cli",
-                        List.of("io.mortise.manifest.", "picocli.", JACKSON, JSPECIFY)));
+                        List.of("io.mortise.manifest.", "picocli.", "org.yaml.snakeyaml.reader.", JACKSON, JSPECIFY)));
     }
 
     /**

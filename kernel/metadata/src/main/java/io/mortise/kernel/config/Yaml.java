@@ -64,28 +64,6 @@ sealed interface Yaml {
 
     /** Parses a file that holds one YAML document. An empty file yields an empty section. */
     static Mapping parse(String file, String text) throws ConfigException {
-        try {
-            return parseDocument(file, text);
-        } catch (ConfigException invalid) {
-            // The character is the cause only if the text is valid with ordinary spaces.
-            String problem = UnusualSpaces.describeFirst(text);
-            if (problem != null && isValid(UnusualSpaces.replaceAll(text))) {
-                throw new ConfigException(file + " " + problem);
-            }
-            throw invalid;
-        }
-    }
-
-    private static boolean isValid(String text) {
-        try {
-            parseDocument("", text);
-            return true;
-        } catch (ConfigException invalid) {
-            return false;
-        }
-    }
-
-    private static Mapping parseDocument(String file, String text) throws ConfigException {
         try (YAMLParser parser = new YAMLFactory().createParser(text)) {
             Mapping root = null;
             while (parser.nextToken() != null) {
@@ -95,7 +73,11 @@ sealed interface Yaml {
                 int line = parser.currentTokenLocation().getLineNr();
                 if (!(node(file, parser) instanceof Mapping mapping)) {
                     throw new ConfigException(
-                            file + " line " + line + ": expected sections, as in 'listeners:'");
+                            file
+                                    + " line "
+                                    + line
+                                    + ": expected sections, as in 'listeners:', with an ordinary"
+                                    + " space after each colon");
                 }
                 if (root != null) {
                     throw new ConfigException(
@@ -132,7 +114,9 @@ sealed interface Yaml {
         String what =
                 problem.contains("(TAB)")
                         ? "found a tab, but YAML allows only spaces here"
-                        : problem + " (text with one of :{}[]*&@#\\ in it may need 'quotes')";
+                        : problem
+                                + " (text with one of :{}[]*&@#\\ in it may need 'quotes', and"
+                                + " pasted text may have non-breaking spaces)";
         return new ConfigException(file + " line " + line + ": " + what);
     }
 

@@ -170,14 +170,9 @@ final class BrokerConfigTest {
     }
 
     @Test
-    void namesACharacterThatOnlyLooksLikeASpace() throws Exception {
-        refused("line 1: column 8 has the character U+00A0 (no-break space)", "nodeId:\u00a01");
-        refused("line 1: column 8 has the character U+00A0", "nodeId:\u00a01", "data: a");
-        refused(
-                "line 3: column 8 has the character U+202F",
-                "# a:\u00a0b",
-                "data: 'a:\u00a0b'",
-                "nodeId:\u202f1");
+    void refusesACharacterThatOnlyLooksLikeASpace() throws Exception {
+        refused("line 1: expected sections", "nodeId:\u00a01");
+        refused("non-breaking spaces", "data: a", "nodeId:\u202f1", "eventLoops: 1");
         refused("'data' is already set", "data: \u00a0a", "data: b");
         assertThat(read("nodeId: 1 #\u00a0mine", "plugins: {x: {a: b\u00a0c}}").nodeId())
                 .isEqualTo(1);

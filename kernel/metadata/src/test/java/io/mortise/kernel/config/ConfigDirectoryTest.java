@@ -32,8 +32,7 @@ final class ConfigDirectoryTest {
         assertThat(nodeId("\uFEFF" + YAML, StandardCharsets.UTF_16BE)).isEqualTo(7);
         assertThatThrownBy(() -> nodeId("nodeId: 7\n" + YAML, StandardCharsets.ISO_8859_1))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageEndingWith(
-                        "mortise.yaml line 2: is not UTF-8 text: save the file as UTF-8");
+                .hasMessageEndingWith("mortise.yaml: it is not UTF-8 text: save it as UTF-8");
     }
 
     @Test

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,8 +11,6 @@ import io.mortise.kernel.config.NearestName;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -23,15 +20,6 @@ final class FileText {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private FileText() {}
-
-    static String decoded(byte[] bytes) throws IOException {
-        try {
-            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException other) {
-            throw new IOException("it is not UTF-8 text: save it as UTF-8", other);
-        }
-    }
 
     /** Removes the final line break, which editors add and which is not part of the secret. */
     static String withoutLastLineEnd(String text) {

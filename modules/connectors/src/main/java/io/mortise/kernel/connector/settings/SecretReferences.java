@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
+import io.mortise.kernel.config.ConfigText;
 import io.mortise.secrets.SecretSyntax;
 import io.mortise.spi.connector.SettingFault;
 
@@ -128,7 +129,7 @@ public final class SecretReferences {
         int colon = place.indexOf(':');
         String name = colon < 0 ? place : place.substring(0, colon);
         try {
-            String text = FileText.decoded(files.read(name));
+            String text = ConfigText.decoded(files.read(name));
             return colon < 0
                     ? FileText.withoutLastLineEnd(text)
                     : FileText.value(text, place.substring(colon + 1));

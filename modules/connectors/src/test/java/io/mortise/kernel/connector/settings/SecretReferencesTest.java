@@ -87,7 +87,10 @@ final class SecretReferencesTest {
         assertThat(fault("${file:half.json:pin}")).contains("line 1").doesNotContain("4711");
         Files.write(
                 directory.resolve("wide"), "\uFEFFpin=4711".getBytes(StandardCharsets.UTF_16BE));
-        assertThat(fault("${file:wide:pin}")).contains("save it as UTF-8");
+        assertThat(references.resolve(Map.of("a", "${file:wide:pin}")).values())
+                .containsEntry("a", "4711");
+        Files.writeString(directory.resolve("latin"), "pin=ä", StandardCharsets.ISO_8859_1);
+        assertThat(fault("${file:latin:pin}")).contains("save it as UTF-8");
     }
 
     @Test

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
  * Decides on the active node where the tasks of each connector run. It places a generation once,
  * when that starts. To move tasks, it has their generation renewed. Thread-safe; no method blocks.
  */
-public final class ConnectorPool implements AutoCloseable {
+public final class ConnectorPool implements TaskPlacement, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorPool.class);
     private static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -184,7 +184,8 @@ public final class ConnectorPool implements AutoCloseable {
     }
 
     /** Starts a generation where it belongs, or returns tasks that wait for a node. */
-    ConnectorTasks start(TaskGroup group) {
+    @Override
+    public ConnectorTasks start(TaskGroup group) {
         TaskPlacement placement = group.placement();
         ConnectorTasks elsewhere =
                 placement == TaskPlacement.ACTIVE_NODE
@@ -375,7 +376,8 @@ public final class ConnectorPool implements AutoCloseable {
     }
 
     /** Describes the connectors that no node can run. */
-    synchronized List<String> waiting() {
+    @Override
+    public synchronized List<String> waiting() {
         return jobs.values().stream()
                 .filter(it -> !it.obstacle.isEmpty() && !it.group.isClosed())
                 .filter(it -> clock.nanoTime() - it.sinceNanos > PATIENCE_NANOS)

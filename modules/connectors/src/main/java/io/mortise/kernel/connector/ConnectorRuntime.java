@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import java.util.Objects;
 import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -53,16 +54,17 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Metadata metadata;
     private final ConnectorServices services;
     private final ConnectorStores stores;
-    private final @Nullable ConnectorPool pool;
+    private final TaskPlacement placement;
     private final ConnectorHost host;
     private final DefinitionCheck checks;
     private final LoopCheck loops;
     private final BrokerIdentity identity;
     private final ConnectorPlugins plugins;
     private final RunningConnectors running;
-    private final LinkControl linkControl;
     private final Registration listening;
     private final Registration failed;
+
+    private volatile @Nullable LinkState links;
 
     /** False while the broker starts or stops, when it is normal that plugins are not running. */
     private volatile boolean pluginsExpected;
@@ -72,7 +74,6 @@ public final class ConnectorRuntime implements AutoCloseable {
     /**
      * Creates the runtime and subscribes to metadata changes.
      *
-     * @param pool null on a single node
      * @param secrets resolves the secret references in settings
      * @param absence maps a plugin id to a sentence that explains why the plugin is not running, or
      *     to null if it is running
@@ -81,25 +82,19 @@ public final class ConnectorRuntime implements AutoCloseable {
             Metadata metadata,
             ConnectorServices services,
             ConnectorStores stores,
-            @Nullable ConnectorPool pool,
+            TaskPlacement placement,
             SecretReferences secrets,
             Function<String, @Nullable String> absence) {
         this.metadata = metadata;
         this.services = services;
         this.stores = stores;
-        this.pool = pool;
+        this.placement = placement;
         this.identity = new BrokerIdentity(stores.positions(), this::all);
         this.host = new ConnectorHost(metadata, services, secrets, absence, this::tasks);
         this.checks = host.checks();
         this.plugins = host.plugins();
         this.running = host.running();
         this.loops = new LoopCheck(plugins, checks, services.topics());
-        this.linkControl =
-                new LinkControl(
-                        this,
-                        services.topics(),
-                        stores.positions(),
-                        link -> new LinkHandle(group(link, () -> {}), running));
         this.listening = metadata.onChange(this::changed);
         this.failed =
                 services.metrics()
@@ -120,7 +115,7 @@ public final class ConnectorRuntime implements AutoCloseable {
             if (record instanceof ConnectorPut put) {
                 renewSoon(put.name());
             } else if (record instanceof ConnectorRemoved removed) {
-                linkControl.forget(removed.name());
+                links().forget(removed.name());
                 ConnectorDefinition was = before.connectors().find(removed.name());
                 services.scheduler()
                         .execute(() -> running.renew(removed.name(), () -> forget(was)));
@@ -160,12 +155,14 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new ConnectorCatalog(plugins, checks);
     }
 
-    public Links links() {
-        return stores.links();
+
+    /** Sets the state of the links. Call it before any connector is changed. */
+    public void useLinks(LinkState state) {
+        links = state;
     }
 
-    public LinkControl linkControl() {
-        return linkControl;
+    private LinkState links() {
+        return Objects.requireNonNull(links);
     }
 
     /** Returns the registry of plugins. */
@@ -197,10 +194,11 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         admission.accept(definition);
         TaskGroup group = group(definition, anew);
-        return pool == null ? new LocalTasks(group) : pool.start(group);
+        return placement.start(group);
     }
 
-    private TaskGroup group(ConnectorDefinition definition, Runnable anew) {
+    /** Returns the tasks of a connector without starting them. */
+    public TaskGroup group(ConnectorDefinition definition, Runnable anew) {
         return host.group(
                 definition, new LocalBackend(definition, services, stores, identity), anew);
     }
@@ -211,7 +209,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         boolean link = check(definition) instanceof LinkConnector;
         requireNone(metadata.image(), definition.name());
         if (link) {
-            linkControl.requireOtherCluster(definition);
+            links().requireOtherCluster(definition);
         }
         loops.check(definition, all());
         // A crash may have left state of a removed connector with the same name.
@@ -283,7 +281,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         changed,
                         old.paused());
         ConnectorDefinition next = judge.apply(requested);
-        if (!(check(next) instanceof LinkConnector) && linkControl.hasTopics(old)) {
+        if (!(check(next) instanceof LinkConnector) && links().hasTopics(old)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "connector " + name + " is a link that has topics, so its type cannot change");
@@ -477,7 +475,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         TaskGroup group = group(definition, () -> {});
         if (group.connector() instanceof LinkConnector) {
-            return linkPositions(definition);
+            return links().positions(definition);
         }
         if (!(group.connector() instanceof SinkConnector sink)) {
             return new TreeMap<>(stores.positions().read(definition.tenant(), name));
@@ -490,19 +488,6 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new IdleSinkPositions(group, sink).read();
     }
 
-    private Map<String, String> linkPositions(ConnectorDefinition link) {
-        Map<String, String> positions = new TreeMap<>();
-        for (Topic topic : services.topics().all(link.tenant())) {
-            if (link.name().equals(LinkOwner.of(topic))) {
-                for (int i = 0; i < topic.partitionCount(); i++) {
-                    positions.put(
-                            LinkCheckpoint.key(topic.name(), i),
-                            Long.toString(LinkTopics.partition(topic, i).highWatermark()));
-                }
-            }
-        }
-        return positions;
-    }
 
     /**
      * Changes the positions of a paused connector. Blocks.
@@ -658,7 +643,7 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Describes the connectors that no node of the pool can run. Never blocks. */
     public List<String> waiting() {
-        return pool == null ? List.of() : pool.waiting();
+        return placement.waiting();
     }
 
     private void logUnassigned(ConnectorDefinition definition) {
@@ -683,7 +668,6 @@ public final class ConnectorRuntime implements AutoCloseable {
     public void close() {
         listening.close();
         failed.close();
-        linkControl.close();
         host.close();
     }
 }

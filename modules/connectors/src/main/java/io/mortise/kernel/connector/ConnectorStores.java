@@ -13,7 +13,7 @@ public record ConnectorStores(
         Transactions transactions,
         RetainedRecords retained,
         WriteCounter writes,
-        Links links) {
+        LinkTasks links) {
     /** Counts the records that sources and processors append. Thread-safe. */
     @FunctionalInterface
     public interface WriteCounter {

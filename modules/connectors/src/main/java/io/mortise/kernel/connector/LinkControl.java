@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import java.util.TreeMap;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.position.Positions;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 /**
  * An operator's requests to verify, promote, revert and delete links. Thread-safe; methods block.
  */
-public final class LinkControl {
+public final class LinkControl implements LinkState, AutoCloseable {
     private static final int MAX_VERIFICATIONS = 2;
 
     /** A source that takes longer to answer is assumed to be another cluster. */
@@ -34,7 +35,7 @@ public final class LinkControl {
     private final ConnectorRuntime runtime;
     private final BrokerTopics topics;
     private final Positions positions;
-    private final Function<ConnectorDefinition, LinkHandle> handles;
+    private final Links links;
 
     /** The last verification of each link. Guarded by this. */
     private final Map<String, LinkVerification> verifications = new HashMap<>();
@@ -46,20 +47,43 @@ public final class LinkControl {
      */
     public record PromotedTopic(String topic, PromotionState state, long lag) {}
 
-    LinkControl(
+    public LinkControl(
             ConnectorRuntime runtime,
             BrokerTopics topics,
             Positions positions,
-            Function<ConnectorDefinition, LinkHandle> handles) {
+            Links links) {
         this.runtime = runtime;
         this.topics = topics;
         this.positions = positions;
-        this.handles = handles;
+        this.links = links;
+    }
+
+    public Links links() {
+        return links;
+    }
+
+    private LinkHandle open(ConnectorDefinition link) {
+        return new LinkHandle(runtime.group(link, () -> {}), runtime.host().running());
+    }
+
+    @Override
+    public Map<String, String> positions(ConnectorDefinition link) {
+        Map<String, String> ends = new TreeMap<>();
+        for (Topic topic : topics.all(link.tenant())) {
+            if (link.name().equals(LinkOwner.of(topic))) {
+                for (int i = 0; i < topic.partitionCount(); i++) {
+                    ends.put(
+                            LinkCheckpoint.key(topic.name(), i),
+                            Long.toString(LinkTopics.partition(topic, i).highWatermark()));
+                }
+            }
+        }
+        return ends;
     }
 
     /** Starts a verification, which replaces the link's previous one. */
     public LinkVerification.Report verify(ConnectorDefinition link, List<String> wanted) {
-        LinkHandle handle = handles.apply(link);
+        LinkHandle handle = open(link);
         synchronized (this) {
             forget(link.name());
             if (verifications.values().stream().filter(LinkVerification::isRunning).count()
@@ -86,34 +110,36 @@ public final class LinkControl {
         return last.report();
     }
 
-    synchronized void forget(String link) {
+    @Override
+    public synchronized void forget(String link) {
         LinkVerification last = verifications.remove(link);
         if (last != null) {
             last.cancel();
         }
     }
 
-    synchronized void close() {
+    @Override
+    public synchronized void close() {
         verifications.values().forEach(LinkVerification::cancel);
     }
 
     /** Makes one attempt to promote the topics with the given names and prefixes, or all. */
     public LinkProgress promote(
             ConnectorDefinition link, List<String> wanted, boolean force, boolean reverse) {
-        try (LinkHandle handle = handles.apply(link)) {
+        try (LinkHandle handle = open(link)) {
             var promotion =
                     new LinkPromotion(
-                            handle, runtime.links(), runtime.status(link.name()), force, reverse);
+                            handle, links, runtime.status(link.name()), force, reverse);
             return TaskGroup.unchecked(() -> promotion.run(wanted));
         }
     }
 
     /** Makes one attempt to return the topics with the given names and prefixes, or all. */
     public LinkProgress revert(ConnectorDefinition link, List<String> wanted, boolean force) {
-        try (LinkHandle handle = handles.apply(link)) {
+        try (LinkHandle handle = open(link)) {
             var attempt =
                     new LinkReturn(
-                            handle, runtime.links(), runtime.status(link.name()), wanted, force);
+                            handle, links, runtime.status(link.name()), wanted, force);
             return TaskGroup.unchecked(attempt::run);
         }
     }
@@ -163,7 +189,8 @@ public final class LinkControl {
     }
 
     /** Returns true if a connector is a link with topics, whether they are promoted or not. */
-    boolean hasTopics(ConnectorDefinition link) {
+    @Override
+    public boolean hasTopics(ConnectorDefinition link) {
         return ownsTopics(link)
                 || !(isKnownLink(link) ? promoted(link) : promotedIfLoaded(link)).isEmpty();
     }
@@ -207,7 +234,7 @@ public final class LinkControl {
         boolean current =
                 running
                         && status.lag().stream().allMatch(it -> it.lag() == 0)
-                        && runtime.links().groups(link.name()).stream()
+                        && links.groups(link.name()).stream()
                                 .noneMatch(it -> it.state() == Links.GroupState.WAITING);
         return owner && !current ? "may be behind, and its topics cannot be linked again" : null;
     }
@@ -225,9 +252,10 @@ public final class LinkControl {
      * Refuses a new link whose source has the very topics of this cluster. The running link checks
      * each topic too, so a source that does not answer is accepted.
      */
-    void requireOtherCluster(ConnectorDefinition link) {
+    @Override
+    public void requireOtherCluster(ConnectorDefinition link) {
         List<RemoteTopic> remotes;
-        try (LinkHandle handle = handles.apply(link)) {
+        try (LinkHandle handle = open(link)) {
             LinkRemote remote = PluginCall.call(handle.group(), handle::remote);
             remotes =
                     PluginCall.call(

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * of each log is the position, and each append names the end that it expects. After any failure,
  * the task therefore starts again from the logs and the stored checkpoints.
  */
-final class LinkWork implements TaskThread.Work {
+final class LinkWork implements LinkTasks.Copy {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The pause after an empty poll that returned without waiting. */
@@ -61,6 +61,7 @@ final class LinkWork implements TaskThread.Work {
     private @Nullable PromotedTopics promoted;
 
     LinkWork(
+            Links links,
             TaskGroup group,
             LinkConnector connector,
             TaskContext context,
@@ -77,7 +78,7 @@ final class LinkWork implements TaskThread.Work {
                         group.definition(),
                         followsDeletions,
                         this::isShare);
-        this.links = ((LocalBackend) group.backend()).links(); // A link runs on the active node.
+        this.links = links;
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
         this.batches =
@@ -93,8 +94,8 @@ final class LinkWork implements TaskThread.Work {
         return Math.floorMod(topic.hashCode(), context.count()) == context.index();
     }
 
-    /** Returns the progress of each partition. Thread-safe. */
-    List<PartitionLag> lag() {
+    @Override
+    public List<PartitionLag> lag() {
         return logs.values().stream().map(LinkedLog::lag).toList();
     }
 

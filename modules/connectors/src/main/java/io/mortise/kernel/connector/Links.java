@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -32,7 +34,7 @@ import java.util.stream.Stream;
  * Connects the running tasks of links with the local groups, the held messages and the admin API.
  * Thread-safe.
  */
-public final class Links {
+public final class Links implements LinkTasks {
     private static final long SYNC_SECONDS = 30;
 
     private final Supplier<@Nullable ConsumerGroupImports> imports;
@@ -63,6 +65,11 @@ public final class Links {
             Function<Topic, CompletionStage<Long>> heldCounts) {
         this.imports = imports;
         this.heldCounts = heldCounts;
+    }
+
+    @Override
+    public Copy open(TaskGroup group, LinkConnector link, TaskContext context, TaskThread thread, TaskCounts counts) {
+        return new LinkWork(this, group, link, context, thread, counts);
     }
 
     /** Returns the number of messages that are held for a topic, outside its log. Blocks. */

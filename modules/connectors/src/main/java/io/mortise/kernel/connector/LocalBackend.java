@@ -51,7 +51,7 @@ final class LocalBackend implements TaskBackend {
         this.tenant = definition.tenant();
     }
 
-    Links links() {
+    LinkTasks links() {
         return stores.links();
     }
 

@@ -56,8 +56,9 @@ final class SourceRunner implements TaskRunner {
                                 warning -> retentionWarning = warning));
     }
 
-    private LinkWork open(LinkConnector link) throws InterruptedException {
-        var work = new LinkWork(group, link, group.context(index), thread, counts);
+    private TaskThread.Work open(LinkConnector link) throws InterruptedException {
+        // A link runs on the active node.
+        LinkTasks.Copy work = ((LocalBackend) group.backend()).links().open(group, link, group.context(index), thread, counts);
         lag = work::lag;
         group.showLag(index, () -> (double) work.lag().stream().mapToLong(PartitionLag::lag).sum());
         return work;

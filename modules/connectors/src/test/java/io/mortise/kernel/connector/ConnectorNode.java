@@ -102,6 +102,7 @@ final class ConnectorNode implements AutoCloseable {
     final BrokerMetrics brokerMetrics = new BrokerMetrics();
     final BrokerTopics topics;
     final ConnectorRuntime runtime;
+    final LinkControl links;
     final Positions positions;
     final Transactions transactions;
     final ProcessorMemory memory;
@@ -196,16 +197,19 @@ final class ConnectorNode implements AutoCloseable {
                         memory,
                         new Formats(),
                         (_, _) -> true);
+        var running = new Links(() -> null, _ -> CompletableFuture.completedFuture(0L));
         stores =
                 new ConnectorStores(
                         positions,
                         transactions,
                         new RetainedRecords(() -> null, scheduler, clock),
                         (_, _, _) -> {},
-                        new Links(() -> null, _ -> CompletableFuture.completedFuture(0L)));
+running);
         runtime =
                 new ConnectorRuntime(
-                        metadata, connectorServices, stores, null, secrets, id -> null);
+                        metadata, connectorServices, stores, TaskPlacement.LOCAL, secrets, id -> null);
+        links = new LinkControl(runtime, topics, positions, running);
+        runtime.useLinks(links);
     }
 
     private LeadershipListener heldBack(LeadershipListener leadership) {
@@ -457,7 +461,8 @@ final class ConnectorNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        runtime.close();
+        links.close();
+ runtime.close();
         postings.close();
         topics.close();
         logs.logs().close();

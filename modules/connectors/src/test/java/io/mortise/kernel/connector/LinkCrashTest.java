@@ -186,7 +186,7 @@ class LinkCrashTest {
     private void awaitCopiedBack(ConnectorNode node) {
         Await.until(
                 "all is copied back",
-                () -> node.runtime.linkControl().promoted(link).getFirst().lag() == 0);
+                () -> node.links.promoted(link).getFirst().lag() == 0);
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class LinkCrashTest {
     void aCommitWithoutAnAnswerRepeatsAndLosesNothing(boolean takesEffect) throws Exception {
         try (var node = new ConnectorNode()) {
             start(node);
-            node.runtime.linkControl().promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true);
             node.append("t", 0, "a");
             awaitCopiedBack(node);
             source.failingCommit = takesEffect;
@@ -224,7 +224,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             ConnectorNode.done(node.runtime.pause("l", true));
-            node.runtime.linkControl().promote(link, List.of(), true, false);
+            node.links.promote(link, List.of(), true, false);
             Topic topic = node.topics.find(link.tenant(), "t");
             // This is the state between the two steps of a promotion.
             ConnectorNode.done(node.topics.configureLinked(topic.id(), Map.of(), "l"));
@@ -240,11 +240,11 @@ class LinkCrashTest {
     void aLinkWithRecordsToCopyBackIsKeptAlsoWithoutItsPlugin() throws Exception {
         try (var node = new ConnectorNode()) {
             Registration plugin = start(node);
-            node.runtime.linkControl().promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true);
             plugin.close();
             node.append("t", 0, "a");
 
-            assertThatThrownBy(() -> node.runtime.linkControl().requireDispensable(link))
+            assertThatThrownBy(() -> node.links.requireDispensable(link))
                     .hasMessageContaining("has not copied all of topic 't' back");
         }
     }
@@ -255,7 +255,7 @@ class LinkCrashTest {
             throws Exception {
         try (var node = new ConnectorNode()) {
             start(node);
-            LinkControl control = node.runtime.linkControl();
+            LinkControl control = node.links;
             control.promote(link, List.of(), true, true);
             node.append("t", 0, "a", "b", "c");
             awaitCopiedBack(node);
@@ -287,7 +287,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.forbidden = true;
-            node.runtime.linkControl().promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true);
             node.append("t", 0, "a", "b");
 
             Await.until(
@@ -295,7 +295,7 @@ class LinkCrashTest {
                     () ->
                             Shortfall.all(node.positions.read(link.tenant(), "l"), "t-0").size()
                                     == 1);
-            assertThatThrownBy(() -> node.runtime.linkControl().revert(link, List.of(), true))
+            assertThatThrownBy(() -> node.links.revert(link, List.of(), true))
                     .hasMessageContaining("the source refuses the topic (not authorized)");
 
             source.forbidden = false;
@@ -311,7 +311,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.step = 2; // Each record needs a pair.
-            node.runtime.linkControl().promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true);
             int count = WriteBack.MAX_PAIRS + 10_000;
             for (int i = 0; i < count; i += 5_000) {
                 node.append("t", 0, Collections.nCopies(5_000, "v").toArray(String[]::new));

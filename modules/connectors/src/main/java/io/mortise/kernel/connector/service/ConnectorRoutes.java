@@ -4,6 +4,7 @@ package io.mortise.kernel.connector.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.connector.LinkControl;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
@@ -45,14 +46,16 @@ final class ConnectorRoutes {
     private static final int DEFAULT_TRIAL_RECORDS = 5;
 
     private final ConnectorRuntime connectors;
+    private final LinkControl links;
     private final AuthorWatch authors;
     private final @Nullable ClusterNode cluster;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
     private ConnectorRoutes(
-            ConnectorRuntime connectors, AuthorWatch authors, @Nullable ClusterNode cluster) {
+            ConnectorRuntime connectors, LinkControl links, AuthorWatch authors, @Nullable ClusterNode cluster) {
         this.cluster = cluster;
         this.connectors = connectors;
+        this.links = links;
         this.authors = authors;
     }
 
@@ -63,10 +66,10 @@ final class ConnectorRoutes {
      */
     static void add(
             AdminRouter router,
-            ConnectorRuntime connectors,
+            ConnectorRuntime connectors, LinkControl links,
             AuthorWatch authors,
             @Nullable ClusterNode cluster) {
-        ConnectorRoutes routes = new ConnectorRoutes(connectors, authors, cluster);
+        ConnectorRoutes routes = new ConnectorRoutes(connectors, links, authors, cluster);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "POST",
@@ -344,7 +347,7 @@ final class ConnectorRoutes {
 
     private @Nullable Object remove(AdminCall call) {
         if (!call.query("force").flag("force")) {
-            connectors.linkControl().requireDispensable(existing(call.variable("name")));
+            links.requireDispensable(existing(call.variable("name")));
         }
         connectors.remove(call.variable("name")).toCompletableFuture().join();
         return null;
@@ -394,7 +397,7 @@ final class ConnectorRoutes {
 
     private Object sync(AdminCall call) {
         String name = call.variable("name");
-        connectors.links().sync(name, connectors.status(name).tasks().size());
+        links.links().sync(name, connectors.status(name).tasks().size());
         return row(name);
     }
 
@@ -410,7 +413,7 @@ final class ConnectorRoutes {
         if (!connectors.catalog().isLink(connector)) {
             return List.of();
         }
-        return connectors.linkControl().promoted(connector).stream()
+        return links.promoted(connector).stream()
                 .filter(
                         it ->
                                 it.state() == PromotionState.REVERSED
@@ -420,13 +423,12 @@ final class ConnectorRoutes {
     }
 
     private Object verify(AdminCall call) {
-        return connectors
-                .linkControl()
+        return links
                 .verify(judgedLink(call), call.optionalBody("topics").texts("topics"));
     }
 
     private Object verification(AdminCall call) {
-        return connectors.linkControl().verification(existing(call.variable("name")).name());
+        return links.verification(existing(call.variable("name")).name());
     }
 
     private Object promote(AdminCall call) {
@@ -436,8 +438,7 @@ final class ConnectorRoutes {
         if (body.flag("reverse")) {
             adoptCopyBack(call, link);
         }
-        return connectors
-                .linkControl()
+        return links
                 .promote(link, body.texts("topics"), body.flag("force"), body.flag("reverse"));
     }
 
@@ -446,7 +447,7 @@ final class ConnectorRoutes {
         ConnectorDefinition link = judgedLink(call);
         AdminCall.Body body = call.optionalBody("topics", "force");
         adoptCopyBack(call, link);
-        return connectors.linkControl().revert(link, body.texts("topics"), body.flag("force"));
+        return links.revert(link, body.texts("topics"), body.flag("force"));
     }
 
     /**
@@ -454,7 +455,7 @@ final class ConnectorRoutes {
      * That copy uses the caller's rights, so the caller becomes the link's author.
      */
     private void adoptCopyBack(AdminCall call, ConnectorDefinition link) {
-        List<String> topics = List.copyOf(connectors.linkControl().topicNames(link));
+        List<String> topics = List.copyOf(links.topicNames(link));
         RequiredRights.toReadTopicsOf(link).reading(topics).requireOf(call.rights());
         connectors
                 .adopt(link, authors.authorFor(call.rights(), topics))
@@ -495,11 +496,11 @@ final class ConnectorRoutes {
         }
         ConnectorStatus status = connectors.status(definition.name());
         row.put("status", status);
-        List<Links.GroupStatus> groups = connectors.links().groups(definition.name());
+        List<Links.GroupStatus> groups = links.links().groups(definition.name());
         if (!groups.isEmpty()) {
             row.put("groups", groups);
         }
-        List<PromotedTopic> promoted = connectors.linkControl().promotedIfLoaded(definition);
+        List<PromotedTopic> promoted = links.promotedIfLoaded(definition);
         if (!promoted.isEmpty()) {
             row.put("promoted", promoted);
         }

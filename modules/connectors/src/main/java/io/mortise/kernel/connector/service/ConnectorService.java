@@ -4,6 +4,9 @@ package io.mortise.kernel.connector.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.connector.LinkControl;
+import io.mortise.kernel.connector.TaskPlacement;
+import java.util.Objects;
 import io.mortise.kernel.connector.ConnectorHost;
 import io.mortise.kernel.connector.ConnectorPool;
 import io.mortise.kernel.connector.ConnectorRuntime;
@@ -89,6 +92,7 @@ public final class ConnectorService implements NodeService {
         LoadService load = core.services().find(LoadService.class);
         ConnectorServices services =
                 services(core, node.topics(), node.delivery(), node.positions()::heapBytes);
+        Links links = links(node);
         var stores =
                 new ConnectorStores(
                         node.positions(),
@@ -101,7 +105,7 @@ public final class ConnectorService implements NodeService {
                                 environment.scheduler(),
                                 environment.clock()),
                         load == null ? (_, _, _) -> {} : load::countWrites,
-                        links(node));
+links);
         if (node.cluster() != null) {
             pool =
                     core.closings()
@@ -117,10 +121,12 @@ public final class ConnectorService implements NodeService {
                                         metadata,
                                         services,
                                         stores,
-                                        pool,
+Objects.requireNonNullElse(pool, TaskPlacement.LOCAL),
                                         secrets(core, node.secretDirectories()),
                                         core.plugins()::absence),
                                 ConnectorRuntime::close);
+        LinkControl linkControl = core.closings().add(new LinkControl(connectors, node.topics(), node.positions(), links), LinkControl::close);
+        connectors.useLinks(linkControl);
         runtime = connectors;
         AuthorWatch authors =
                 core.closings()
@@ -132,7 +138,7 @@ public final class ConnectorService implements NodeService {
                                         environment.scheduler()),
                                 AuthorWatch::close);
         connectors.admitBy(authors::admit);
-        ConnectorRoutes.add(node.admin(), connectors, authors, node.cluster());
+        ConnectorRoutes.add(node.admin(), connectors, linkControl, authors, node.cluster());
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
         PoolRoutes.add(node.admin(), pool);
         FormatRoutes.add(node.admin(), services.formats(), environment.random());

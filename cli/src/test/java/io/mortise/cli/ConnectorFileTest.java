@@ -93,8 +93,7 @@ final class ConnectorFileTest {
         holdsTheSame(read("\uFEFF" + JSON));
         holdsTheSame(read(JSON.replace("\n", "\r\n")));
         holdsTheSame(read("wide", JSON, UTF_16));
-        assertThatThrownBy(() -> read("wider", JSON, UTF_16LE))
-                .hasMessageContaining("code 0");
+        assertThatThrownBy(() -> read("wider", JSON, UTF_16LE)).hasMessageContaining("code 0");
         assertThatThrownBy(() -> read("latin", JSON + "\n{\"ä\": 1}", ISO_8859_1))
                 .hasMessageContaining("is not UTF-8 text");
     }

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.manifest;
 
-import org.yaml.snakeyaml.reader.ReaderException;
 import com.fasterxml.jackson.databind.JsonNode;
+
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -15,6 +15,7 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ public final class YamlReader {
     }
 
     /**
-     * Returns the documents that are not empty, with every single value as text, exactly as written.
+     * Returns the documents that are not empty, with every single value as text, exactly as
+     * written.
      *
      * @throws InvalidManifestException if the text is not valid YAML
      */
@@ -78,7 +80,15 @@ public final class YamlReader {
             throw reader.syntaxError(malformed);
         } catch (ReaderException malformed) {
             throw reader.error(
- (int) text.lines().takeWhile(line -> line.indexOf(malformed.getCodePoint()) < 0).count() + 1, "YAML does not allow the character U+%04X".formatted(malformed.getCodePoint()));
+                    (int)
+                                    text.lines()
+                                            .takeWhile(
+                                                    line ->
+                                                            line.indexOf(malformed.getCodePoint())
+                                                                    < 0)
+                                            .count()
+                            + 1,
+                    "YAML does not allow the character U+%04X".formatted(malformed.getCodePoint()));
         } catch (YAMLException malformed) {
             throw reader.error(0, "invalid YAML");
         }
@@ -183,7 +193,10 @@ public final class YamlReader {
             if (name == null) {
                 throw error(key.line(), "a key must be text; " + QUOTES);
             } else if (INVISIBLE.matcher(name).lookingAt()) {
-                throw error(key.line(), "this key begins with the invisible character U+%04X".formatted(name.codePointAt(0)));
+                throw error(
+                        key.line(),
+                        "this key begins with the invisible character U+%04X"
+                                .formatted(name.codePointAt(0)));
             }
             Value.Entry earlier = entries.put(name, new Value.Entry(key.line(), value(depth + 1)));
             if (earlier != null) {

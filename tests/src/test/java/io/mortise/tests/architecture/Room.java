@@ -80,7 +80,7 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",
                                 "org.xerial.snappy.",
-"org.yaml.snakeyaml.reader.")),
+                                "org.yaml.snakeyaml.reader.")),
                 // docs/internals/operator.md
                 new Room(
                         "operator",
@@ -102,7 +102,12 @@ record Room(String folder, String root, List<String> mayUse) {
                 new Room(
                         "cli",
                         "io.mortise.cli",
-                        List.of("io.mortise.manifest.", "picocli.", "org.yaml.snakeyaml.reader.", JACKSON, JSPECIFY)));
+                        List.of(
+                                "io.mortise.manifest.",
+                                "picocli.",
+                                "org.yaml.snakeyaml.reader.",
+                                JACKSON,
+                                JSPECIFY)));
     }
 
     /**

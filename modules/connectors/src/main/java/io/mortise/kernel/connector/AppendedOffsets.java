@@ -16,21 +16,21 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 
 /** The offsets assigned to a source's batches. Offsets of single records are computed on demand. */
-final class AppendedOffsets {
+public final class AppendedOffsets {
     private final Map<Partition, List<Range>> batches = new HashMap<>();
     private final List<Range> ranges = new ArrayList<>();
 
-    record Range(long base, long end) {}
+    public record Range(long base, long end) {}
 
     /** Records the next batch of a partition; {@code endOffset} is exclusive. */
-    void add(Partition partition, long baseOffset, long endOffset) {
+    public void add(Partition partition, long baseOffset, long endOffset) {
         var range = new Range(baseOffset, endOffset);
         batches.computeIfAbsent(partition, first -> new ArrayList<>()).add(range);
         ranges.add(range);
     }
 
     /** Returns the offsets of all batches, in the order of their appends. */
-    List<Range> ranges() {
+    public List<Range> ranges() {
         return ranges;
     }
 

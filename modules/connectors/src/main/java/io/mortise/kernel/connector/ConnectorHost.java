@@ -34,7 +34,7 @@ public final class ConnectorHost implements AutoCloseable {
     private final RunningConnectors running;
 
     /** See {@link ConnectorRuntime} for the arguments. */
-    ConnectorHost(
+    public ConnectorHost(
             Metadata metadata,
             ConnectorServices services,
             SecretReferences secrets,
@@ -57,7 +57,7 @@ public final class ConnectorHost implements AutoCloseable {
         return plugins;
     }
 
-    RunningConnectors running() {
+    public RunningConnectors running() {
         return running;
     }
 
@@ -66,7 +66,7 @@ public final class ConnectorHost implements AutoCloseable {
      *
      * @throws RefusedException if the plugin is not running, or the definition is invalid here
      */
-    TaskGroup group(ConnectorDefinition definition, TaskBackend backend, Runnable anew) {
+    public TaskGroup group(ConnectorDefinition definition, TaskBackend backend, Runnable anew) {
         ConnectorPlugin plugin = plugins.require(definition.plugin());
         DefinitionCheck.ValidDefinition sound = checks.require(plugin, definition);
         return new TaskGroup(

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  * partition, in which the journal's name is the record key. Entries are kept until the connector is
  * removed. Only the active node has it. Thread-safe; methods block.
  */
-final class ConnectorJournal implements Journal {
+public final class ConnectorJournal implements Journal {
     private static final String PREFIX = "__mortise_journal_";
     private static final int READ_BYTES = 1 << 20;
 
@@ -57,7 +57,7 @@ final class ConnectorJournal implements Journal {
      *
      * @throws RefusedException if the journal cannot be opened at present
      */
-    static ConnectorJournal open(TaskGroup group, String name) {
+    public static ConnectorJournal open(TaskGroup group, String name) {
         Topics topics = group.services().topics();
         TenantId tenant = group.definition().tenant();
         String topicName = PREFIX + group.definition().name();
@@ -137,7 +137,7 @@ final class ConnectorJournal implements Journal {
     }
 
     /** Reads about 1 MB of entries, and returns the next offset, or -1 at the end. */
-    long readPage(long offset, Consumer<byte[]> each) {
+    public long readPage(long offset, Consumer<byte[]> each) {
         if (offset >= partition.highWatermark()) {
             return -1;
         }

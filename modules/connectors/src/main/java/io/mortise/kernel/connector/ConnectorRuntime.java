@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import java.util.Objects;
 import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -14,7 +13,6 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
-import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.topic.LinkRules;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -33,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -54,7 +53,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Metadata metadata;
     private final ConnectorServices services;
     private final ConnectorStores stores;
-    private final TaskPlacement placement;
+    private final TaskLauncher launcher;
     private final ConnectorHost host;
     private final DefinitionCheck checks;
     private final LoopCheck loops;
@@ -82,13 +81,13 @@ public final class ConnectorRuntime implements AutoCloseable {
             Metadata metadata,
             ConnectorServices services,
             ConnectorStores stores,
-            TaskPlacement placement,
+            TaskLauncher launcher,
             SecretReferences secrets,
             Function<String, @Nullable String> absence) {
         this.metadata = metadata;
         this.services = services;
         this.stores = stores;
-        this.placement = placement;
+        this.launcher = launcher;
         this.identity = new BrokerIdentity(stores.positions(), this::all);
         this.host = new ConnectorHost(metadata, services, secrets, absence, this::tasks);
         this.checks = host.checks();
@@ -155,7 +154,6 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new ConnectorCatalog(plugins, checks);
     }
 
-
     /** Sets the state of the links. Call it before any connector is changed. */
     public void useLinks(LinkState state) {
         links = state;
@@ -194,7 +192,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         admission.accept(definition);
         TaskGroup group = group(definition, anew);
-        return placement.start(group);
+        return launcher.start(group);
     }
 
     /** Returns the tasks of a connector without starting them. */
@@ -488,7 +486,6 @@ public final class ConnectorRuntime implements AutoCloseable {
         return new IdleSinkPositions(group, sink).read();
     }
 
-
     /**
      * Changes the positions of a paused connector. Blocks.
      *
@@ -643,7 +640,7 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Describes the connectors that no node of the pool can run. Never blocks. */
     public List<String> waiting() {
-        return placement.waiting();
+        return launcher.waiting();
     }
 
     private void logUnassigned(ConnectorDefinition definition) {

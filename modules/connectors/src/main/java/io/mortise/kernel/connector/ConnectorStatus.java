@@ -43,13 +43,13 @@ public record ConnectorStatus(
     }
 
     /** Returns the status of a connector that has no tasks. */
-    static ConnectorStatus idle(State state, String error) {
+    public static ConnectorStatus idle(State state, String error) {
         return new ConnectorStatus(
                 state, 0, error, 0, 0, Map.of(), List.of(), List.of(), List.of());
     }
 
     /** Combines the statuses of one or more tasks. */
-    static ConnectorStatus of(List<TaskStatus> tasks) {
+    public static ConnectorStatus of(List<TaskStatus> tasks) {
         TaskStatus worst =
                 Collections.max(
                         tasks,
@@ -117,12 +117,12 @@ public record ConnectorStatus(
         }
 
         /** Returns the status of a task that its node has not reported yet. */
-        static TaskStatus starting(int task, int node) {
+        public static TaskStatus starting(int task, int node) {
             return new TaskStatus(
                     task, node, State.RETRYING, 0, "", 0, 0, Map.of(), List.of(), List.of());
         }
 
-        TaskStatus on(int nodeId) {
+        public TaskStatus on(int nodeId) {
             return new TaskStatus(
                     task,
                     nodeId,

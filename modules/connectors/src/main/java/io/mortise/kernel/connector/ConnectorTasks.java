@@ -9,7 +9,7 @@ import java.util.List;
  * One generation of a connector's tasks, from start to stop. May be used from any thread, but only
  * one thread at a time may stop or restart the tasks.
  */
-interface ConnectorTasks {
+public interface ConnectorTasks {
     /** Stops all tasks, and blocks until they have ended or the timeout expires. */
     void end();
 

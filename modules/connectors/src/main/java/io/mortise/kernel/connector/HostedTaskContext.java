@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The runtime's implementation of {@link TaskContext}. */
-final class HostedTaskContext implements TaskContext {
+public final class HostedTaskContext implements TaskContext {
     private final TaskGroup group;
     private final int index;
     private final long epoch;
@@ -29,7 +29,7 @@ final class HostedTaskContext implements TaskContext {
     private volatile @Nullable Output output;
 
     /** Creates a context. With an empty {@code brokerId}, names are not qualified. */
-    HostedTaskContext(TaskGroup group, int index, long epoch, String brokerId) {
+    public HostedTaskContext(TaskGroup group, int index, long epoch, String brokerId) {
         this.group = group;
         this.index = index;
         this.epoch = epoch;

@@ -4,9 +4,12 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.metadata.ConnectorDefinition;
+
 import java.util.Map;
 
-/** What the runtime needs to know of links when it changes or describes a connector. Thread-safe. */
+/**
+ * What the runtime needs to know of links when it changes or describes a connector. Thread-safe.
+ */
 public interface LinkState {
     /** Refuses a link whose source is this cluster. Blocks. */
     void requireOtherCluster(ConnectorDefinition link);

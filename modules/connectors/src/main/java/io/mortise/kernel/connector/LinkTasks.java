@@ -3,9 +3,10 @@
 
 package io.mortise.kernel.connector;
 
-import io.mortise.spi.connector.TaskContext;
 import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.TaskContext;
+
 import java.util.List;
 
 /** Creates the work of the tasks of links, which copy records with their offsets. */
@@ -17,5 +18,10 @@ public interface LinkTasks {
     }
 
     /** Opens a task. Called on its thread. */
-    Copy open(TaskGroup group, LinkConnector link, TaskContext context, TaskThread thread, TaskCounts counts);
+    Copy open(
+            TaskGroup group,
+            LinkConnector link,
+            TaskContext context,
+            TaskThread thread,
+            TaskCounts counts);
 }

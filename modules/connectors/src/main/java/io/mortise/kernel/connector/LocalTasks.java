@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** The tasks of a connector that run on this node. */
-final class LocalTasks implements ConnectorTasks {
+public final class LocalTasks implements ConnectorTasks {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTasks.class);
     private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long INTERRUPT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -30,12 +30,12 @@ final class LocalTasks implements ConnectorTasks {
     private final List<TaskRunner> runners = new CopyOnWriteArrayList<>();
 
     /** Creates and starts all tasks of a connector. */
-    LocalTasks(TaskGroup group) {
+    public LocalTasks(TaskGroup group) {
         this(group, IntStream.range(0, group.count()).boxed().toList());
     }
 
     /** Creates and starts the tasks with the given indexes. */
-    LocalTasks(TaskGroup group, List<Integer> indexes) {
+    public LocalTasks(TaskGroup group, List<Integer> indexes) {
         this.group = group;
         this.indexes = indexes;
         indexes.forEach(index -> runners.add(runner(index)));
@@ -64,7 +64,7 @@ final class LocalTasks implements ConnectorTasks {
     }
 
     /** Makes the tasks abandon their batches. Does not block, and does not replace {@link #end}. */
-    void abort() {
+    public void abort() {
         runners.forEach(runner -> runner.thread().abort());
     }
 

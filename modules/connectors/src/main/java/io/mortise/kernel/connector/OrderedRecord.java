@@ -12,7 +12,7 @@ import io.mortise.spi.connector.SinkRecord;
  * @param mergeKey the key by which the record is merged. It equals {@link #order}, unless a stamped
  *     record that follows in the same partition shows that the timestamp is too late
  */
-record OrderedRecord(SinkRecord record, long stamp, long mergeKey) {
+public record OrderedRecord(SinkRecord record, long stamp, long mergeKey) {
     private static final long MAX_MILLIS = Long.MAX_VALUE / OrderStamp.ofMillis(1);
 
     OrderedRecord(SinkRecord record, long stamp) {

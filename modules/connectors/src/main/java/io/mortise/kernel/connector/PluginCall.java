@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Makes a blocking call into a plugin, on a thread that has the plugin's class loader. */
-final class PluginCall {
+public final class PluginCall {
     private static final long TIMEOUT_SECONDS = 30;
 
     private PluginCall() {}
@@ -29,12 +29,13 @@ final class PluginCall {
      *
      * @throws RefusedException if the call throws or times out, with a user-readable reason
      */
-    static <T extends @Nullable Object> T call(TaskGroup group, Callable<T> call) {
+    public static <T extends @Nullable Object> T call(TaskGroup group, Callable<T> call) {
         return call(group.plugin(), group.settings().redaction(), call);
     }
 
     /** Like {@link #call(TaskGroup, Callable)}, with another time limit. */
-    static <T extends @Nullable Object> T call(TaskGroup group, long seconds, Callable<T> call) {
+    public static <T extends @Nullable Object> T call(
+            TaskGroup group, long seconds, Callable<T> call) {
         return call(group.plugin(), group.settings().redaction(), seconds, call);
     }
 

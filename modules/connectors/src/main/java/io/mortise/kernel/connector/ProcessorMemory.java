@@ -57,7 +57,7 @@ public final class ProcessorMemory {
     }
 
     /** Throws a {@link RefusedException} unless a task on another node may store more state. */
-    void requireRoomToStore() {
+    public void requireRoomToStore() {
         new Reservation(
                         "the connector's stored state on the active node",
                         "Make it keep fewer entries")

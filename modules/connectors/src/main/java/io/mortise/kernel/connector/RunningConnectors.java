@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * The connectors that have tasks, by name. Operations that start or stop tasks block and are
  * serialized per connector; different connectors are independent. Thread-safe.
  */
-final class RunningConnectors implements AutoCloseable {
+public final class RunningConnectors implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningConnectors.class);
 
     private final Scheduler scheduler;
@@ -35,7 +35,7 @@ final class RunningConnectors implements AutoCloseable {
     private final AtomicLong lives = new AtomicLong();
 
     /** A factory for a connector's tasks. */
-    interface Maker {
+    public interface Maker {
         /**
          * Starts the tasks of a connector.
          *
@@ -69,7 +69,7 @@ final class RunningConnectors implements AutoCloseable {
     }
 
     /** Like {@link #renew(String)}, unless a condition holds once no other operation runs. */
-    void renewUnless(String name, BooleanSupplier condition) {
+    public void renewUnless(String name, BooleanSupplier condition) {
         within(
                 name,
                 slot -> {
@@ -107,7 +107,7 @@ final class RunningConnectors implements AutoCloseable {
     }
 
     /** Stops a connector's tasks, runs an action, and starts new tasks even if it fails. */
-    void whileStopped(String name, Runnable action) {
+    public void whileStopped(String name, Runnable action) {
         within(
                 name,
                 slot -> {
@@ -226,7 +226,7 @@ final class RunningConnectors implements AutoCloseable {
      *
      * @throws RefusedException if the connector has no tasks
      */
-    void replay(String name) {
+    public void replay(String name) {
         Slot slot = slots.get(name);
         ConnectorTasks tasks = slot == null ? null : slot.tasks;
         if (tasks == null) {

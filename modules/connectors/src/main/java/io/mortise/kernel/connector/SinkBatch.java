@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A batch of records for a sink, with a strict limit on records and a soft limit on bytes. */
-final class SinkBatch {
+public final class SinkBatch {
     /** The soft limit on a batch's size. The task also holds the result of one log read. */
     private static final long MAX_BYTES = 8 << 20;
 
@@ -49,7 +49,7 @@ final class SinkBatch {
     }
 
     /** Estimates the memory that a record occupies. */
-    static long sizeOf(SinkRecord record) {
+    public static long sizeOf(SinkRecord record) {
         return sizeOf(record.key(), record.value(), record.headers());
     }
 

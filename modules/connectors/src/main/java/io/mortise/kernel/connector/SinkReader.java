@@ -44,9 +44,9 @@ import java.util.function.Supplier;
  * the next. Methods block and are meant for virtual threads. Used by one thread at a time, but any
  * thread may query the position and lag.
  */
-final class SinkReader {
+public final class SinkReader {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReader.class);
-    static final int FETCH_BYTES = 1 << 20;
+    public static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
     /** A read ends at this size, because its compressed batches can be far larger in memory. */
@@ -102,7 +102,7 @@ final class SinkReader {
      * @param byOffset see {@link io.mortise.spi.connector.SinkConnector#needsOffsetOrder}
      * @param letters the connector's dead letters if the partition holds them, otherwise null
      */
-    SinkReader(
+    public SinkReader(
             Partition partition,
             boolean byOffset,
             Scheduler scheduler,
@@ -111,7 +111,7 @@ final class SinkReader {
         this(partition, byOffset, scheduler, position, letters, null, CopyGuard.NONE, FETCH_BYTES);
     }
 
-    SinkReader(
+    public SinkReader(
             Partition partition,
             boolean byOffset,
             Scheduler scheduler,
@@ -133,7 +133,7 @@ final class SinkReader {
     }
 
     /** Returns the broker's reserved headers too, as a Kafka consumer gets them. */
-    void keepReservedHeaders() {
+    public void keepReservedHeaders() {
         keepsReservedHeaders = true;
     }
 
@@ -214,12 +214,12 @@ final class SinkReader {
     }
 
     /** Returns true if a decoded record is waiting. */
-    boolean hasNext() {
+    public boolean hasNext() {
         return taken < waiting.size();
     }
 
     /** Returns true if no decoded record is waiting, but the log has more. */
-    boolean needsRead() {
+    public boolean needsRead() {
         return stoppedAt == null && !hasNext() && log.position().offset() < log.end();
     }
 
@@ -234,7 +234,7 @@ final class SinkReader {
     }
 
     /** Hands over the next waiting record. */
-    OrderedRecord next() {
+    public OrderedRecord next() {
         OrderedRecord next = waiting.get(taken++);
         lastHanded = next.record().offset();
         if (!hasNext()) {
@@ -246,7 +246,7 @@ final class SinkReader {
     }
 
     /** Reads from the log once, and decodes the records. */
-    void read() throws ReadRefusedException, IOException {
+    public void read() throws ReadRefusedException, IOException {
         LogPosition start = afterHanded();
         try {
             log.read(this::decode, () -> waitingBytes >= MAX_DECODED_BYTES);
@@ -277,7 +277,7 @@ final class SinkReader {
     }
 
     /** Returns the position after all records that were passed to the task. */
-    LogPosition afterHanded() {
+    public LogPosition afterHanded() {
         if (stoppedAt != null) {
             return stoppedAt;
         }

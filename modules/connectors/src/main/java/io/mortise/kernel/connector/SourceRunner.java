@@ -58,7 +58,10 @@ final class SourceRunner implements TaskRunner {
 
     private TaskThread.Work open(LinkConnector link) throws InterruptedException {
         // A link runs on the active node.
-        LinkTasks.Copy work = ((LocalBackend) group.backend()).links().open(group, link, group.context(index), thread, counts);
+        LinkTasks.Copy work =
+                ((LocalBackend) group.backend())
+                        .links()
+                        .open(group, link, group.context(index), thread, counts);
         lag = work::lag;
         group.showLag(index, () -> (double) work.lag().stream().mapToLong(PartitionLag::lag).sum());
         return work;

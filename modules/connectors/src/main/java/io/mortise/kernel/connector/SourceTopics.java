@@ -36,7 +36,7 @@ import java.util.function.Function;
  * Selects the partition for each record of a source, and creates missing topics as for any
  * publisher. Confined to the task's thread.
  */
-final class SourceTopics {
+public final class SourceTopics {
     private static final String ANY_END = "*";
     private static final Origins<RuntimeException> NO_ORIGINS = _ -> Map.of();
 
@@ -126,7 +126,7 @@ final class SourceTopics {
         return retained(address, record.value(), record.headers());
     }
 
-    static Message retained(String address, byte @Nullable [] value, List<Header> headers) {
+    public static Message retained(String address, byte @Nullable [] value, List<Header> headers) {
         return new Message(
                 Address.of(address),
                 value == null ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(value),
@@ -223,7 +223,7 @@ final class SourceTopics {
     }
 
     /** Returns true if a source's topic list permits it to write to a topic. */
-    static boolean isAllowed(List<String> allowed, String name) {
+    public static boolean isAllowed(List<String> allowed, String name) {
         return allowed.isEmpty() || allowed.stream().anyMatch(it -> matches(it, name));
     }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  * anything, so the tasks of another node send it requests. Thread-safe. Methods without a stage
  * block, and failures are {@link RefusedException}s.
  */
-interface TaskBackend {
+public interface TaskBackend {
     /** The kinds of topic creation, which differ in their limits and defaults. */
     enum Creation {
         EXPLICIT,

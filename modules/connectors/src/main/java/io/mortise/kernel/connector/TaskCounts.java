@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Counts a task's records for its status and for the broker's metrics. Thread-safe. */
-final class TaskCounts {
+public final class TaskCounts {
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
     private final Counter allCarried;
@@ -85,7 +85,7 @@ final class TaskCounts {
     }
 
     /** Counts records that were written to the external system or, by a source, to topics. */
-    void written(long records) {
+    public void written(long records) {
         written.addAndGet(records);
         allCarried.add(records);
     }

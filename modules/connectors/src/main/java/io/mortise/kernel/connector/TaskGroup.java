@@ -36,7 +36,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /** The state shared by one generation of a connector's tasks. Thread-safe. */
-final class TaskGroup implements AutoCloseable {
+public final class TaskGroup implements AutoCloseable {
     private final ConnectorDefinition definition;
     private final Connector connector;
     private final ConnectorSettings.Checked settings;
@@ -94,24 +94,24 @@ final class TaskGroup implements AutoCloseable {
                 : most;
     }
 
-    ConnectorDefinition definition() {
+    public ConnectorDefinition definition() {
         return definition;
     }
 
-    Connector connector() {
+    public Connector connector() {
         return connector;
     }
 
-    ConnectorSettings.Checked settings() {
+    public ConnectorSettings.Checked settings() {
         return settings;
     }
 
-    PluginContext plugin() {
+    public PluginContext plugin() {
         return plugin;
     }
 
     /** Returns the hash of each of the plugin's settings in mortise.yaml, which may be secret. */
-    Map<String, String> pluginSettingHashes() {
+    public Map<String, String> pluginSettingHashes() {
         Map<String, String> hashes = new TreeMap<>(plugin.config().values());
         hashes.replaceAll((_, value) -> hash(value));
         return hashes;
@@ -126,15 +126,15 @@ final class TaskGroup implements AutoCloseable {
         }
     }
 
-    ConnectorServices services() {
+    public ConnectorServices services() {
         return services;
     }
 
-    TaskBackend backend() {
+    public TaskBackend backend() {
         return backend;
     }
 
-    TaskPlacement placement() {
+    public TaskPlacement placement() {
         if (connector instanceof LinkConnector) {
             return TaskPlacement.ACTIVE_NODE; // It appends to the logs directly.
         }
@@ -181,7 +181,7 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /** Returns the number of tasks. */
-    int count() {
+    public int count() {
         return count;
     }
 
@@ -217,7 +217,7 @@ final class TaskGroup implements AutoCloseable {
         metrics.close();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 
@@ -236,7 +236,7 @@ final class TaskGroup implements AutoCloseable {
      *
      * @throws RefusedException if the operation was refused
      */
-    static <T extends @Nullable Object> T await(CompletionStage<T> stage)
+    public static <T extends @Nullable Object> T await(CompletionStage<T> stage)
             throws InterruptedException {
         try {
             return stage.toCompletableFuture().get();
@@ -248,18 +248,18 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /** An operation that blocks. */
-    interface Blocking<T extends @Nullable Object> {
+    public interface Blocking<T extends @Nullable Object> {
         T call() throws InterruptedException;
     }
 
     /** Runs an operation on a thread of its own. */
-    <T> CompletableFuture<T> inBackground(Blocking<T> operation) {
+    public <T> CompletableFuture<T> inBackground(Blocking<T> operation) {
         return CompletableFuture.supplyAsync(
                 () -> unchecked(operation), services.scheduler()::execute);
     }
 
     /** Runs an operation, and turns an interrupt into a {@link RefusedException}. */
-    static <T extends @Nullable Object> T unchecked(Blocking<T> operation) {
+    public static <T extends @Nullable Object> T unchecked(Blocking<T> operation) {
         try {
             return operation.call();
         } catch (InterruptedException e) {
@@ -287,7 +287,7 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /** Restarts all tasks asynchronously. */
-    void divideAnew() {
+    public void divideAnew() {
         anew.run();
     }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * exponential backoff while the external system is unavailable. It ends on a fatal error or when it
  * is stopped.
  */
-final class TaskThread {
+public final class TaskThread {
     private static final Logger LOG = LoggerFactory.getLogger(TaskThread.class);
 
     /** A plugin call that takes at least this long is reported in the status. */
@@ -124,7 +124,7 @@ final class TaskThread {
     }
 
     /** Returns true if the task was asked to stop. */
-    boolean stopping() {
+    public boolean stopping() {
         return stopping;
     }
 
@@ -156,7 +156,7 @@ final class TaskThread {
     }
 
     /** Calls the plugin in a way that allows {@link #interrupt} to interrupt it. */
-    <T extends @Nullable Object> T call(Callable<T> plugin) throws Exception {
+    public <T extends @Nullable Object> T call(Callable<T> plugin) throws Exception {
         synchronized (calling) {
             if (aborted) {
                 throw new InterruptedException("the task has been aborted");
@@ -179,7 +179,7 @@ final class TaskThread {
      * Like {@link #call}, but the task stays running however long it takes. A source of Kafka
      * Connect may block until it has records.
      */
-    <T> T poll(Callable<T> source) throws Exception {
+    public <T> T poll(Callable<T> source) throws Exception {
         polling = true;
         try {
             return call(source);
@@ -225,7 +225,7 @@ final class TaskThread {
     }
 
     /** Waits up to {@code millis} until the thread is woken or asked to stop. */
-    void await(long millis) {
+    public void await(long millis) {
         if (stopping) {
             return;
         }
@@ -238,7 +238,7 @@ final class TaskThread {
     }
 
     /** Marks the task as connected and running. */
-    void running() {
+    public void running() {
         state = State.RUNNING;
     }
 
@@ -257,7 +257,7 @@ final class TaskThread {
     }
 
     /** Replaces the warnings of a source's task. */
-    void warn(List<String> current) {
+    public void warn(List<String> current) {
         warnings = List.copyOf(current);
     }
 
@@ -267,7 +267,7 @@ final class TaskThread {
     }
 
     /** Resets the error and retry state after a successful exchange with the external system. */
-    void succeeded() {
+    public void succeeded() {
         attempts = 0;
         lastError = "";
         failures = 0;
@@ -429,7 +429,7 @@ final class TaskThread {
     }
 
     /** Reduces an error to one line of limited length, because libraries quote raw responses. */
-    static String readable(String error) {
+    public static String readable(String error) {
         String line = error.replaceAll("\\s+", " ").replaceAll("\\p{Cc}", "?");
         return line.length() <= LONGEST_ERROR ? line : line.substring(0, LONGEST_ERROR) + "...";
     }

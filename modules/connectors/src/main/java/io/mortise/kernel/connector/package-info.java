@@ -6,9 +6,9 @@
  *
  * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
  * {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code delivery.publish},
- * {@code delivery.read}, {@code stream}, {@code metadata}, {@code metrics}, {@code partition},
- * {@code partition.settings}, {@code position}, {@code record}, {@code routing}, {@code runtime}
- * and {@code topic}.
+ * {@code delivery.read}, {@code metadata}, {@code metrics}, {@code partition}, {@code
+ * partition.settings}, {@code position}, {@code record}, {@code routing}, {@code runtime} and
+ * {@code topic}.
  *
  * <ul>
  *   <li>A sink that stores its positions in the external system writes each record exactly once,

@@ -12,10 +12,10 @@ import io.mortise.spi.connector.TaskContext;
 import java.util.List;
 
 /** The base of test connectors: no settings, exactly once, and a connection test that passes. */
-abstract class AbstractTestConnector implements Connector {
+public abstract class AbstractTestConnector implements Connector {
     private final String name;
 
-    AbstractTestConnector(String name) {
+    public AbstractTestConnector(String name) {
         this.name = name;
     }
 

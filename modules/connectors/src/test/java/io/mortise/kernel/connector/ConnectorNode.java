@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
 import io.mortise.kernel.connector.convert.Formats;
+import io.mortise.kernel.connector.link.LinkControl;
+import io.mortise.kernel.connector.link.Links;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -79,8 +81,8 @@ import java.util.random.RandomGenerator;
  * A node with connectors and without clients: metadata, logs, positions and the runtime, on files
  * in memory that survive its death.
  */
-final class ConnectorNode implements AutoCloseable {
-    static final ConnectorAuthor OWNER =
+public final class ConnectorNode implements AutoCloseable {
+    public static final ConnectorAuthor OWNER =
             new ConnectorAuthor("default", "BROKER", true, "", -1, List.of(), List.of());
     static final String PLUGIN = "test";
 
@@ -100,10 +102,10 @@ final class ConnectorNode implements AutoCloseable {
             new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null);
     private final ShiftedClock clock = new ShiftedClock();
     final BrokerMetrics brokerMetrics = new BrokerMetrics();
-    final BrokerTopics topics;
-    final ConnectorRuntime runtime;
-    final LinkControl links;
-    final Positions positions;
+    public final BrokerTopics topics;
+    public final ConnectorRuntime runtime;
+    public final LinkControl links;
+    public final Positions positions;
     final Transactions transactions;
     final ProcessorMemory memory;
 
@@ -155,7 +157,7 @@ final class ConnectorNode implements AutoCloseable {
         }
     }
 
-    ConnectorNode() throws IOException {
+    public ConnectorNode() throws IOException {
         this(new VolatileFileLayer(), -1);
     }
 
@@ -204,10 +206,15 @@ final class ConnectorNode implements AutoCloseable {
                         transactions,
                         new RetainedRecords(() -> null, scheduler, clock),
                         (_, _, _) -> {},
-running);
+                        running);
         runtime =
                 new ConnectorRuntime(
-                        metadata, connectorServices, stores, TaskPlacement.LOCAL, secrets, id -> null);
+                        metadata,
+                        connectorServices,
+                        stores,
+                        TaskLauncher.LOCAL,
+                        secrets,
+                        id -> null);
         links = new LinkControl(runtime, topics, positions, running);
         runtime.useLinks(links);
     }
@@ -250,7 +257,7 @@ running);
     }
 
     /** Starts a version of the plugin. */
-    Registration install(ConnectorProvider provider) {
+    public Registration install(ConnectorProvider provider) {
         return runtime.host()
                 .register(
                         PLUGIN,
@@ -301,7 +308,7 @@ running);
     }
 
     /** Time passes. */
-    void pass(long seconds) {
+    public void pass(long seconds) {
         clock.aheadNanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     }
 
@@ -313,7 +320,7 @@ running);
         files.capacityBytes(bytes);
     }
 
-    static <T> T done(CompletionStage<T> stage) {
+    public static <T> T done(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 
@@ -386,7 +393,7 @@ running);
     }
 
     /** Appends texts and waits until they are durable. */
-    void append(String topic, int index, String... texts) {
+    public void append(String topic, int index, String... texts) {
         appendAt(1, topic, index, texts);
     }
 
@@ -437,7 +444,7 @@ running);
     }
 
     /** Returns the definition of a connector of the first type. */
-    static ConnectorDefinition definition(
+    public static ConnectorDefinition definition(
             String name, List<String> topics, Map<String, String> settings) {
         return new ConnectorDefinition(name, TenantId.DEFAULT, PLUGIN, topics, settings, false);
     }
@@ -448,7 +455,7 @@ running);
         done(metadata.change(_ -> new Change<>(List.of(put), name)));
     }
 
-    ConnectorStatus await(String connector, ConnectorStatus.State state) {
+    public ConnectorStatus await(String connector, ConnectorStatus.State state) {
         var seen = new AtomicReference<ConnectorStatus>();
         Await.until(
                 connector + " is " + state,
@@ -462,7 +469,7 @@ running);
     @Override
     public void close() throws IOException {
         links.close();
- runtime.close();
+        runtime.close();
         postings.close();
         topics.close();
         logs.logs().close();

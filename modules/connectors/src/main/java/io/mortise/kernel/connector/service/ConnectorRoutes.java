@@ -4,7 +4,6 @@ package io.mortise.kernel.connector.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.connector.LinkControl;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
@@ -16,11 +15,12 @@ import io.mortise.kernel.connector.ConnectorAuthor;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.CopyGuard;
-import io.mortise.kernel.connector.LinkControl.PromotedTopic;
-import io.mortise.kernel.connector.Links;
-import io.mortise.kernel.connector.PromotionState;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
+import io.mortise.kernel.connector.link.LinkControl;
+import io.mortise.kernel.connector.link.LinkControl.PromotedTopic;
+import io.mortise.kernel.connector.link.Links;
+import io.mortise.kernel.connector.link.PromotionState;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -52,7 +52,10 @@ final class ConnectorRoutes {
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
     private ConnectorRoutes(
-            ConnectorRuntime connectors, LinkControl links, AuthorWatch authors, @Nullable ClusterNode cluster) {
+            ConnectorRuntime connectors,
+            LinkControl links,
+            AuthorWatch authors,
+            @Nullable ClusterNode cluster) {
         this.cluster = cluster;
         this.connectors = connectors;
         this.links = links;
@@ -66,7 +69,8 @@ final class ConnectorRoutes {
      */
     static void add(
             AdminRouter router,
-            ConnectorRuntime connectors, LinkControl links,
+            ConnectorRuntime connectors,
+            LinkControl links,
             AuthorWatch authors,
             @Nullable ClusterNode cluster) {
         ConnectorRoutes routes = new ConnectorRoutes(connectors, links, authors, cluster);
@@ -423,8 +427,7 @@ final class ConnectorRoutes {
     }
 
     private Object verify(AdminCall call) {
-        return links
-                .verify(judgedLink(call), call.optionalBody("topics").texts("topics"));
+        return links.verify(judgedLink(call), call.optionalBody("topics").texts("topics"));
     }
 
     private Object verification(AdminCall call) {
@@ -438,8 +441,7 @@ final class ConnectorRoutes {
         if (body.flag("reverse")) {
             adoptCopyBack(call, link);
         }
-        return links
-                .promote(link, body.texts("topics"), body.flag("force"), body.flag("reverse"));
+        return links.promote(link, body.texts("topics"), body.flag("force"), body.flag("reverse"));
     }
 
     private Object revert(AdminCall call) {

@@ -4,21 +4,20 @@ package io.mortise.kernel.connector.service;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.connector.LinkControl;
-import io.mortise.kernel.connector.TaskPlacement;
-import java.util.Objects;
 import io.mortise.kernel.connector.ConnectorHost;
-import io.mortise.kernel.connector.ConnectorPool;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
 import io.mortise.kernel.connector.ConnectorStores;
-import io.mortise.kernel.connector.Links;
 import io.mortise.kernel.connector.ProcessorMemory;
 import io.mortise.kernel.connector.RetainedRecords;
 import io.mortise.kernel.connector.SinkLags;
 import io.mortise.kernel.connector.SinkMigration;
-import io.mortise.kernel.connector.TaskNode;
+import io.mortise.kernel.connector.TaskLauncher;
 import io.mortise.kernel.connector.convert.Formats;
+import io.mortise.kernel.connector.link.LinkControl;
+import io.mortise.kernel.connector.link.Links;
+import io.mortise.kernel.connector.pool.ConnectorPool;
+import io.mortise.kernel.connector.pool.TaskNode;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -46,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -105,7 +105,7 @@ public final class ConnectorService implements NodeService {
                                 environment.scheduler(),
                                 environment.clock()),
                         load == null ? (_, _, _) -> {} : load::countWrites,
-links);
+                        links);
         if (node.cluster() != null) {
             pool =
                     core.closings()
@@ -121,11 +121,15 @@ links);
                                         metadata,
                                         services,
                                         stores,
-Objects.requireNonNullElse(pool, TaskPlacement.LOCAL),
+                                        Objects.requireNonNullElse(pool, TaskLauncher.LOCAL),
                                         secrets(core, node.secretDirectories()),
                                         core.plugins()::absence),
                                 ConnectorRuntime::close);
-        LinkControl linkControl = core.closings().add(new LinkControl(connectors, node.topics(), node.positions(), links), LinkControl::close);
+        LinkControl linkControl =
+                core.closings()
+                        .add(
+                                new LinkControl(connectors, node.topics(), node.positions(), links),
+                                LinkControl::close);
         connectors.useLinks(linkControl);
         runtime = connectors;
         AuthorWatch authors =

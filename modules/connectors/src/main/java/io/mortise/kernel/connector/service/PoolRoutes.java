@@ -6,7 +6,7 @@ package io.mortise.kernel.connector.service;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.Right;
-import io.mortise.kernel.connector.ConnectorPool;
+import io.mortise.kernel.connector.pool.ConnectorPool;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;

@@ -39,7 +39,7 @@ public final class GroupCoordinators implements AutoCloseable {
             Map.of("durability", "DISK", "cleanup.policy", "compact");
 
     private static final long LOAD_POLL_NANOS = 10_000_000;
-    private static final int MAX_LOAD_POLLS = 50;
+    private static final int MAX_LOAD_POLLS = 1_000;
 
     private final ProtocolContext context;
     private final GroupSettings settings;
@@ -85,7 +85,7 @@ public final class GroupCoordinators implements AutoCloseable {
 
     /**
      * Returns a stage that completes when the current attempt to start a coordinator has failed, or
-     * when the coordinator has had half a second to load its groups.
+     * when the coordinator has loaded its groups or has had ten seconds to do so.
      */
     public synchronized CompletionStage<Void> startEnded(TenantId tenant) {
         return starting.getOrDefault(tenant, CompletableFuture.completedFuture(null));

@@ -16,8 +16,7 @@ export interface Member {
   id: number;
   address: string;
   role: "active" | "passive" | "opening" | "copying" | "unreachable";
-  /** Absent if a node of release 0.6.0 answers. */
-  membership?: "joining" | "voter" | "leaving";
+  membership: "joining" | "voter" | "leaving";
   version: string | null;
   commitIndex: number;
   inSync: boolean;

@@ -78,7 +78,7 @@ final class ClusterStatusCommand extends BrokerCommand {
     }
 
     private static boolean isVoter(JsonNode member) {
-        return member.path("membership").asText("voter").equals("voter");
+        return text(member, "membership").equals("voter");
     }
 
     private void print(JsonNode status) {

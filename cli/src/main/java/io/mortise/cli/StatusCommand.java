@@ -49,7 +49,7 @@ final class StatusCommand extends BrokerCommand {
         health.path("waitingFor").forEach(it -> out.println("          " + it.asText()));
         JsonNode degraded = health.path("degraded");
         for (int i = 0; i < degraded.size(); i++) {
-            String alarm = text(health.path("alarms").path(i), "name"); // Absent before 0.5.0.
+            String alarm = text(health.path("alarms").path(i), "name"); // Not all have one.
             out.println(
                     "degraded  "
                             + degraded.get(i).asText()

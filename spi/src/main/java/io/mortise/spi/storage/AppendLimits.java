@@ -9,8 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * Implemented by a {@link StorageEngine} that refuses batches for their size or for lack of room
  * other than {@link DiskSpace}. A batch may be acknowledged before the engine receives it, so the
- * kernel must learn of a refusal earlier. A single node of 0.8.0 or earlier does not call these
- * methods.
+ * kernel must learn of a refusal earlier.
  *
  * <p>If an engine nevertheless fails to write a partition on several nodes, the cluster takes that
  * partition out of service and keeps its batches in the Raft log.

@@ -7,9 +7,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,12 +29,12 @@ final class FixtureFiles {
 
     private FixtureFiles() {}
 
-    /** Returns the sorted names of the fixtures in a folder. */
+    /** Returns the names of the fixtures in a folder, from the oldest release on. */
     static List<String> zipsIn(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".zip"))
-                    .sorted()
+                    .sorted(Comparator.comparing(ModuleDescriptor.Version::parse))
                     .toList();
         }
     }

@@ -129,7 +129,8 @@ class OlderDataTest {
             assertThat(notes)
                     .contains(
                             "CHANGELOG.md",
-                            ".jar cannot be loaded: my-files 1.0.0 needs io.mortise.spi.connector",
+                            ".jar cannot be loaded: plugin 'my-files' 1.0.0 needs"
+                                    + " io.mortise.spi.connector",
                             "User:* of tenant 'default' is denied 'factory/secret'");
             assertThat(FixtureFiles.namesIn(old.data())).isEqualTo(files);
             assertThat(old.launcher("config", "check")).isEqualTo(notes);

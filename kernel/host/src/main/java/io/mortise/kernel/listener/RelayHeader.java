@@ -25,7 +25,7 @@ import java.util.List;
 /**
  * What a passive node knows about a client whose connection it relays.
  *
- * @param nodeId the id of the relaying node, or -1 if it runs 0.6.0
+ * @param nodeId the id of the relaying node
  * @param listeners the listeners of the port that the client reached, as that node advertises them
  * @param client the client's address, from a PROXY header if there was one
  * @param reached the address of the socket that the client reached

@@ -72,7 +72,7 @@ public final class RelayIntake {
             this.claims = claims;
         }
 
-        /** Returns the id of the node that relays it, or -1 if that node runs release 0.6.0. */
+        /** Returns the id of the node that relays it. */
         public int relayNodeId() {
             return header.nodeId();
         }

@@ -36,7 +36,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
 
     /**
      * The version of a log directory, and of a member's data directory until its cluster raises the
-     * feature level. Release 0.6.0 opens it, so that the upgrade of a node can be undone.
+     * feature level.
      */
     static final int INITIAL_MEMBER_VERSION = 3;
 

@@ -33,7 +33,7 @@ final class FilterStarts {
 
     /**
      * A history is written as the start of a filter that consists of this mark, the time, a slash
-     * and the real filter. No subscription has that text, so 0.6.0 ignores it.
+     * and the real filter. No subscription has that text.
      */
     private static final String HISTORY_MARK = "\0";
 

@@ -23,7 +23,7 @@ final class StateKeys {
 
     /**
      * Begins the blocks of {@link ForgottenRows}. They have the prefix and the value format of a
-     * history, so release 0.8.0 deletes them as those of a call that the query no longer has.
+     * history.
      */
     static final String FORGOTTEN_PREFIX = HISTORY_PREFIX + "#";
 

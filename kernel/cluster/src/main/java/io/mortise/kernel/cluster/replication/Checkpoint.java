@@ -29,10 +29,7 @@ import java.util.UUID;
 record Checkpoint(Progress progress, long metadataVersion, Map<Key, Range> ranges, boolean copied) {
     private static final int RANGE_BYTES = Operations.KEY_BYTES + 2 * Long.BYTES;
 
-    /**
-     * The metadata's version is stored as the end offset of this key, which no partition has.
-     * Release 0.6.0 ignores it, so it also protects a cluster that is being upgraded.
-     */
+    /** The metadata's version is stored as the end offset of this key, which no partition has. */
     private static final Key METADATA = new Key(new TopicId(new UUID(-1, -1)), -1);
 
     /** Likewise, a voter is a row with this number and its directory id in place of a topic id. */

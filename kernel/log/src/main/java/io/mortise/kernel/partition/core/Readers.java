@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 
-/** What the logs of a node know about the readers that start after them. Thread-safe. */
+/** Gives the logs of a node access to the readers that start after them. Thread-safe. */
 public final class Readers {
     private volatile BooleanSupplier recovered = () -> true;
     private volatile @Nullable BacklogReaders backlogs;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * @param logAppendTime true if the broker sets the timestamps
  * @param timestampAfterMaxMillis how far in the future a valid timestamp may be
  * @param retentionMillis the maximum age of records, or -1 for no limit
- * @param defaultRetention true if nobody has chosen that age
+ * @param defaultRetention true if that age is the default rather than configured
  * @param retentionBytes the maximum size of one partition, or -1 for no limit
  * @param retentionRecords the maximum number of records in one partition, or -1 for no limit
  * @param segmentMillis how much longer expired records may be kept if they share an extent with
@@ -131,7 +131,7 @@ public record PartitionSettings(
                 linkOwner);
     }
 
-    /** Returns these settings with only the retention that somebody has chosen. */
+    /** Returns these settings without the default retention. */
     public PartitionSettings withChosenRetention() {
         return new PartitionSettings(
                 generation,

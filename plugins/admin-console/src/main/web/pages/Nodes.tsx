@@ -104,9 +104,7 @@ function Members(props: Replication & { removable?: boolean }) {
             ["Role", (it) => <Badge tone={TONES[it.role]}>{it.role}</Badge>],
             [
               "Membership",
-              ({ membership }) => (
-                <Badge tone={membership === "voter" ? "good" : "warning"}>{membership}</Badge>
-              ),
+              ({ membership }) => <Badge tone={membership === "voter" ? "good" : "warning"}>{membership}</Badge>,
             ],
             [
               "Replica",

@@ -105,7 +105,7 @@ public final class YamlReader {
                         : malformed.getContextMark().getLine() + 1;
         return error(
                 line,
-                "invalid YAML: %s%s; %s, and pasted text may have non-breaking spaces"
+                "invalid YAML: %s%s; %s, comments begin with #, and pasted text may have non-breaking spaces or ``` lines"
                         .formatted(
                                 QUOTATION.matcher(malformed.getProblem()).replaceFirst(""),
                                 start == line ? "" : ", in what begins on line " + start,

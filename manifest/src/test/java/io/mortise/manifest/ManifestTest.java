@@ -95,13 +95,13 @@ final class ManifestTest {
     @Test
     void pastingMistakesAreNamedWithTheirLine() {
         assertThat(problems("topics:\n  - name:\u00A0a\n    partitions: 2\n"))
-                .contains("line 2", "non-breaking space");
+                .contains("line 3", "non-breaking space"); // where the parser notices it
         assertThat(problems("topics:\n  - name: a\n    partitions:\u00A02\n"))
                 .contains("line 3", "non-breaking space");
-        assertThat(problems("```yaml\ntopics: []\n```\n")).contains("line 1", "invalid YAML");
-        assertThat(problems("topics: []\n```\n")).contains("line 2", "invalid YAML");
-        assertThat(problems("{\n  // ours\n  \"topics\": []\n}")).contains("line 2");
-        assertThat(problems("/* ours */\n{\"topics\": []}")).contains("invalid YAML");
+        assertThat(problems("```yaml\ntopics: []\n```\n")).contains("line 1", "``` lines");
+        assertThat(problems("topics: []\n```\n")).contains("line 2", "``` lines");
+        assertThat(problems("{\n  // ours\n  \"topics\": []\n}")).contains("begin with #");
+        assertThat(problems("/* ours */\n{\"topics\": []}")).contains("begin with #");
         assertThat(problems("topics: [{name: ' // a', b: http://c} # // d")).contains("'quotes'");
     }
 

@@ -30,10 +30,10 @@ class AuthorsTest extends DenialFixture {
         command(0, "topic create in-" + name + " --partitions 1");
         command(0, "topic create out-" + name + " --partitions 1");
         String copy =
-                "{'name': '%s', 'plugin': 'connector-copy', 'topics': ['in-%1$s'], 'settings':"
-                        + " {'output.topic': 'out-%1$s'}}";
-        assertThat(call(user, 200, "POST", "/connectors", copy.formatted(name)))
-                .contains("\"author\":\"" + name);
+                ("{'name': '%s', 'plugin': 'connector-copy', 'topics': ['in-%1$s'], 'settings':"
+                                + " {'output.topic': 'out-%1$s'}}")
+                        .formatted(name);
+        assertThat(call(user, 200, "POST", "/connectors", copy)).contains("\"author\":\"" + name);
         send(name, "before");
         await("/messages?topic=out-" + name, "before");
         return user;

@@ -18,6 +18,7 @@ public final class Terminal {
      * @param line called only if there is a terminal
      * @return false if there is none
      */
+    @SuppressWarnings("SystemConsoleNull") // From JDK 25 on, it is null without a terminal.
     public static boolean print(Supplier<String> line) {
         Console console = System.console();
         if (console == null || !console.isTerminal()) {

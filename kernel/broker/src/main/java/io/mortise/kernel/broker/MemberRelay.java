@@ -67,7 +67,6 @@ final class MemberRelay implements AutoCloseable {
     private final BrokerConfig config;
     private final long electionTimeoutNanos;
     private final Listeners listeners;
-    private final Metadata metadata;
     private final Scheduler scheduler;
     private final BooleanSupplier ready;
     private final ConnectionRelay relay;
@@ -108,7 +107,6 @@ final class MemberRelay implements AutoCloseable {
                 TimeUnit.MILLISECONDS.toNanos(
                         Objects.requireNonNull(config.cluster()).electionTimeoutMillis());
         this.listeners = listeners;
-        this.metadata = metadata;
         this.scheduler = scheduler;
         this.ready = ready;
         this.relay = new ConnectionRelay(cluster.nodeId(), listeners);

@@ -48,7 +48,6 @@ final class RetainedStore implements RetainedSink {
     private final StateLog<RetainedMessage> log;
     private final RetainedCache cache;
     private final SysTopics sys;
-    private final SessionMetadata metadata;
     private final TenantState tenants;
     private final RetainedIndex index = new RetainedIndex();
 
@@ -78,13 +77,8 @@ final class RetainedStore implements RetainedSink {
     private final ReentrantReadWriteLock placing = new ReentrantReadWriteLock();
 
     RetainedStore(
-            DeliveryServices services,
-            StateCounters counters,
-            SysTopics sys,
-            SessionMetadata metadata,
-            TenantState tenants) {
+            DeliveryServices services, StateCounters counters, SysTopics sys, TenantState tenants) {
         this.tenants = tenants;
-        this.metadata = metadata;
         this.sys = sys;
         this.log = new StateLog<>("__mortise_retained", new Codec(), services, counters);
         this.cache = new RetainedCache(log);

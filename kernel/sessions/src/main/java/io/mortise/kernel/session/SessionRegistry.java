@@ -161,7 +161,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         ? memory.stateLimitBytes()
                         : Long.MAX_VALUE;
         this.tenantState = new TenantState(log, metadata, services.clock(), heapLimitBytes);
-        this.retained = new RetainedStore(services, states, sys, metadata, tenantState);
+        this.retained = new RetainedStore(services, states, sys, tenantState);
         this.tables = new PositionTables(services, states);
         this.throttle = new ResumeThrottle(services, tables);
         this.gauges = new SessionGauges(metrics, log, retained);

@@ -25,6 +25,12 @@ final class ConnectorNotes {
                     "(?i)pass|secret|token|credential|authorization|jaas|(access|api|private|account|ssl)[-_.]?key");
     private static final Pattern RESOLVED = Pattern.compile("\\$\\{(env|file):");
 
+    private static final Pattern HISTORY_CALL =
+            Pattern.compile("(?i)\\b(lag|latest|changed)\\s*\\(");
+    private static final Pattern OVER = Pattern.compile("(?i)\\bover\\s*\\(");
+    private static final Pattern GROUPS_OTHER_THAN_KEY =
+            Pattern.compile("(?i)\\bgroup\\s+by\\b(?!\\s+key\\s*(having\\b|;|$))");
+
     private ConnectorNotes() {}
 
     /** Returns one sentence for each finding, sorted by connector. None contains a secret. */
@@ -60,10 +66,23 @@ final class ConnectorNotes {
         if (hasUnusedLogin(connector)) {
             notes.add("will be refused, because the login in its url is not used");
         }
+        if (mayMixHistories(connector)) {
+            notes.add(
+                    "will fail unless the key determines its groups: add OVER (PARTITION BY ...) to"
+                            + " lag, latest and changed");
+        }
         if (hasAccessControl) {
             notes.add("has no author, so no access rule can stop it until an update adopts it");
         }
         return notes;
+    }
+
+    private static boolean mayMixHistories(ConnectorDefinition connector) {
+        String sql = connector.settings().getOrDefault("sql", "");
+        return connector.plugin().equals("connector-sql")
+                && GROUPS_OTHER_THAN_KEY.matcher(sql).find()
+                && HISTORY_CALL.matcher(sql).results().count()
+                        > OVER.matcher(sql).results().count();
     }
 
     private static boolean hasUnusedLogin(ConnectorDefinition connector) {

@@ -60,4 +60,27 @@ final class ConnectorNotesTest {
                 .asString()
                 .startsWith("connector 'a' has no author");
     }
+
+    @Test
+    void namesAQueryWhoseGroupsShareAHistory() {
+        assertThat(
+                        notes(
+                                query(
+                                        "a",
+                                        "sum(LAG (payload.n)) FROM input GROUP BY payload.meter"),
+                                query("b", "sum(lag(payload.n)) FROM input GROUP BY key"),
+                                query(
+                                        "c",
+                                        "sum(lag(payload.n) OVER ()) FROM input GROUP BY"
+                                                + " payload.meter"),
+                                query("d", "lag(payload.n) FROM input")))
+                .singleElement()
+                .asString()
+                .startsWith("connector 'a' will fail")
+                .contains("PARTITION BY");
+    }
+
+    private static MetadataRecord query(String name, String selection) {
+        return connector(name, "sql", Map.of("sql", "SELECT " + selection));
+    }
 }

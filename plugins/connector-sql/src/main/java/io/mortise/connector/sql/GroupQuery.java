@@ -11,7 +11,7 @@ import java.util.List;
  * @param grouping describes the windows and the expressions that assign a row to its groups
  * @param aggregateTexts the canonical text of each aggregate
  * @param mayMixHistories true if a call has its history by key only by default, and the query
- *     groups by something else
+ *     groups by something that the key does not determine
  */
 record GroupQuery(
         InputPlan input,

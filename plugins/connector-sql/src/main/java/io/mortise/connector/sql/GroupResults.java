@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 
 /**
  * Emits the results of groups. No method throws IllegalArgumentException unless it says so, because
@@ -30,8 +32,14 @@ final class GroupResults {
     private final ResultWriter writer;
     private final String topic;
     private final boolean windowed;
+    private final Supplier<List<Header>> headers;
 
-    GroupResults(TaskContext context, GroupQuery query, ResultWriter writer) {
+    GroupResults(
+            TaskContext context,
+            GroupQuery query,
+            ResultWriter writer,
+            Supplier<List<Header>> headers) {
+        this.headers = headers;
         this.context = context;
         this.query = query;
         this.writer = writer;
@@ -119,9 +127,9 @@ final class GroupResults {
     /**
      * The timestamp is within the window, so that another query can aggregate the results again.
      */
-    private static SourceRecord record(
+    private SourceRecord record(
             String target, GroupRow row, byte @Nullable [] key, byte @Nullable [] value) {
-        return new SourceRecord(target, -1, row.endMillis() - 1, key, value, List.of(), null);
+        return new SourceRecord(target, -1, row.endMillis() - 1, key, value, headers.get(), null);
     }
 
     private byte @Nullable [] defaultKey(GroupRow row) {

@@ -122,9 +122,18 @@ final class QueryPlanner {
                         + " groups "
                         + canonical(groups),
                 calls.stream().map(Term::canonical).toList(),
-                statement.omitsOver()
-                        && !groups.stream().allMatch(it -> it.is(Term.Kind.COLUMN, "key")),
+                statement.omitsOver() && !groups.stream().allMatch(this::dependsOnlyOnKey),
                 windowed || filters());
+    }
+
+    /** Returns true if all rows of a key have the same value. The first level is the topic. */
+    private boolean dependsOnlyOnKey(Term term) {
+        if (term.is(Term.Kind.FUNCTION, "level")) {
+            return term.arguments().getFirst().value() instanceof Long level && level > 1;
+        }
+        return term.is(Term.Kind.COLUMN, "key")
+                || (!records.readsRecord(term)
+                        && term.arguments().stream().allMatch(this::dependsOnlyOnKey));
     }
 
     private boolean filters() {

@@ -250,11 +250,20 @@ final class QuerySettings {
         return faults;
     }
 
-    /** Returns the settings that a query would ignore. */
+    /** Returns the settings that a query would ignore, and the reasons for wrong results. */
     static List<SettingFault> faults(Settings settings, Query query) {
         boolean grouped = query instanceof GroupQuery;
         boolean keyed = isKeyed(settings, query);
         List<SettingFault> faults = new ArrayList<>();
+        if (query instanceof GroupQuery groups && groups.mayMixHistories()) {
+            faults.add(
+                    new SettingFault(
+                            SQL,
+                            "lag, latest and changed keep one history for each key, not for each"
+                                    + " group, so groups that share a key would see each other's"
+                                    + " values. Add OVER (PARTITION BY ...) with the expressions of"
+                                    + " GROUP BY, or OVER (PARTITION BY key) if this is intended"));
+        }
         faults.addAll(onlyIf(settings, grouped, "the query aggregates", FAILED_TOPIC));
         faults.addAll(
                 onlyIf(

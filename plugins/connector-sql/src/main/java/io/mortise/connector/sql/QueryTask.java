@@ -25,11 +25,6 @@ final class QueryTask extends RecordProcessor {
     /** A batch is split at this much output, well before the broker's limit on one commit. */
     private static final long MAX_BATCH_BYTES = 40 << 20;
 
-    private static final String MIXED_HISTORIES_WARNING =
-            "lag, latest and changed keep one history for each key, not for each group, so groups"
-                + " that share a key see each other's values. Add OVER (PARTITION BY ...) with the"
-                + " expressions of GROUP BY, or OVER (PARTITION BY key) if this is intended";
-
     private final TaskContext context;
     private final Clock clock;
     private final Query query;
@@ -62,9 +57,6 @@ final class QueryTask extends RecordProcessor {
         Settings settings = context.settings();
         var state = new QueryState(context);
         Map<String, String> stored = context.output().state();
-        if (query instanceof GroupQuery grouped && grouped.mayMixHistories()) {
-            context.output().warn(MIXED_HISTORIES_WARNING);
-        }
         var writer = new ResultWriter(context.output());
         var history =
                 new KeyHistory(

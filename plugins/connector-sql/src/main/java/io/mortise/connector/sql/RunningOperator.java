@@ -58,7 +58,7 @@ final class RunningOperator implements Operator {
         this.state = state;
         this.writer = writer;
         this.aggregation = new Aggregation(context, query, state, stored);
-        this.results = new GroupResults(context, query, writer);
+        this.results = new GroupResults(context, query, writer, List::of);
         this.groups =
                 new KeyedEntries(
                         state,

@@ -104,6 +104,11 @@ final class SelectOperator implements Operator {
         }
         CopiedFields.Declaration types = query.copied().declare(row.types());
         List<Header> declared = projection.isBare() ? List.of() : types.headers();
+        Header delay = InputDelay.headerOf(record);
+        if (delay != null) {
+            declared = new ArrayList<>(declared);
+            declared.add(delay);
+        }
         return new SourceRecord(
                 topic,
                 -1,

@@ -15,6 +15,7 @@ import java.util.List;
  */
 final class StateKeys {
     static final String WATERMARK = "watermark";
+    static final String INPUT_DELAY = "delay";
     static final String LAYOUT = "layout";
     static final String PANE_PREFIX = "p";
     static final String SESSION_PREFIX = "s";

@@ -30,6 +30,9 @@ final class WindowOperator implements Operator {
     /** A shorter pause of the input never lets the clock close a window, even without a grace. */
     private static final long MIN_QUIET_MILLIS = 1_000;
 
+    /** The time that flushes and commits may add to the delay of a result. */
+    private static final long COMMIT_MILLIS = 2_000;
+
     /** As milliseconds, this is in January 1970; as seconds, it is in 2001. */
     private static final long MIN_EPOCH_SECONDS = 1_000_000_000;
 
@@ -42,6 +45,7 @@ final class WindowOperator implements Operator {
     private final OpenWindows windows;
     private final GroupResults results;
     private final PartitionTimes times;
+    private final InputDelay inputDelay;
     private final long graceMillis;
     private final long futureMillis;
 
@@ -88,7 +92,13 @@ final class WindowOperator implements Operator {
         this.state = state;
         this.writer = writer;
         this.aggregation = new Aggregation(context, query, state, stored);
-        this.results = new GroupResults(context, query, writer);
+        this.inputDelay = new InputDelay(context, stored);
+        this.results =
+                new GroupResults(
+                        context,
+                        query,
+                        writer,
+                        () -> List.of(InputDelay.header(resultDelayMillis())));
         this.graceMillis = QuerySettings.graceMillis(settings);
         this.futureMillis = QuerySettings.futureMillis(settings);
         this.windows =
@@ -135,6 +145,7 @@ final class WindowOperator implements Operator {
         // Nothing rejects the record from here on. Its time is capped, so that one device
         // with a fast clock does not close the windows of all others.
         times.observe(record, Math.min(added.latestMillis, timestampMillis));
+        inputDelay.observe(record);
         aggregation.accept();
         advance();
         while (state.isOverfull() && isDue(leadingMillis() - graceMillis)) {
@@ -194,9 +205,10 @@ final class WindowOperator implements Operator {
             quietSinceNanos = clock.nanoTime();
         } else if (output.caughtUp()
                 && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - quietSinceNanos)
-                        >= Math.max(graceMillis, MIN_QUIET_MILLIS)) {
-            closeUntil(previousFlushMillis - graceMillis);
+                        >= quietMillis()) {
+            closeUntil(previousFlushMillis - Math.max(graceMillis, inputDelay.millis()));
         }
+        inputDelay.save(!windows.isEmpty());
         aggregatedSinceFlush = false;
         previousFlushMillis = clock.wallMillis();
         if (state.isHalfFull() && !windows.isEmpty()) {
@@ -206,6 +218,19 @@ final class WindowOperator implements Operator {
             output.setState(StateKeys.WATERMARK, Long.toString(watermarkMillis));
             savedWatermarkMillis = watermarkMillis;
         }
+    }
+
+    /** Returns how long the input must pause before the clock closes a window. */
+    private long quietMillis() {
+        return Math.max(Math.max(graceMillis, inputDelay.millis()), MIN_QUIET_MILLIS);
+    }
+
+    /**
+     * Returns the longest time between the end of a window and its result. A record just within the
+     * grace does not close the window, but restarts the wait for the clock.
+     */
+    private long resultDelayMillis() {
+        return graceMillis + inputDelay.millis() + quietMillis() + COMMIT_MILLIS;
     }
 
     /**

@@ -80,15 +80,17 @@ class KeyedQueryTest {
                     lag(payload.kwh) | GROUP BY payload.meter | 1
                     lag(payload.kwh) | GROUP BY key, payload.meter | 1
                     lag(payload.kwh) | GROUP BY key | 0
+                    lag(payload.kwh) | GROUP BY upper(level(2)) | 0
+                    lag(payload.kwh) | GROUP BY level(1) | 1
                     lag(payload.kwh) | '' | 0
                     lag(payload.kwh) OVER (PARTITION BY key) | GROUP BY payload.meter | 0
                     payload.kwh | GROUP BY payload.meter | 0
                     """)
-    void groupsThatMayShareAHistoryAreWarnedOf(String argument, String groups, int warnings)
-            throws Exception {
-        assertThat(new QueryRun("SELECT sum(" + argument + ") FROM input " + groups).warnings())
-                .hasSize(warnings)
-                .allMatch(it -> it.contains("PARTITION BY"));
+    void groupsThatMayShareAHistoryAreRefused(String argument, String groups, int faults) {
+        var settings = QueryRun.settingsOf("SELECT sum(" + argument + ") FROM input " + groups);
+        assertThat(new QueryConnector().validate(settings))
+                .hasSize(faults)
+                .allMatch(it -> it.message().contains("PARTITION BY"));
     }
 
     @Test

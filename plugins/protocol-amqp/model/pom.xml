@@ -25,6 +25,10 @@
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-spi</artifactId>
             <scope>provided</scope>
         </dependency>

@@ -4,6 +4,7 @@ package io.mortise.connector.amqp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.SharedLevels;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
 
@@ -46,7 +47,7 @@ final class RoutingKeys {
         byte[] key = record.key();
         return switch (placeholder.group(1)) {
             case "topic" -> record.origin();
-            case "key" -> key == null ? "" : keyWords(record, key);
+            case "key" -> key == null ? "" : words(text(key, "key"), false);
             case "address" -> address(record, key);
             default -> header(record, placeholder.group(2));
         };
@@ -57,27 +58,13 @@ final class RoutingKeys {
      * address.
      */
     private static String address(SinkRecord record, byte @Nullable [] key) {
-        String topic = words(record.origin());
+        String topic = words(record.origin(), true);
         if (key == null) {
             return topic;
         }
-        return (topic.equals("mqtt") ? "" : topic + ".") + keyWords(record, key);
-    }
-
-    /**
-     * Converts a record key to routing key words. If the key was derived from a routing key,
-     * returns the original, because the escaping is lossy.
-     */
-    private static String keyWords(SinkRecord record, byte[] key) {
-        for (Header header : record.headers()) {
-            if (header.name().equals(PropertyMapping.ROUTING_KEY)) {
-                String original = Texts.decode(header.value());
-                if (original != null && Arrays.equals(recordKey(original), key)) {
-                    return original;
-                }
-            }
-        }
-        return words(text(key, "key"));
+        return topic.equals("mqtt")
+                ? words(text(key, "key"), true)
+                : topic + "." + words(text(key, "key"), false);
     }
 
     private static String header(SinkRecord record, String name) {
@@ -98,8 +85,12 @@ final class RoutingKeys {
         return text;
     }
 
-    private static String words(String levels) {
-        return levels.replace("%", "%25").replace(".", "%2E").replace('/', '.');
+    private static String words(String levels, boolean startsAddress) {
+        String[] words = levels.split("/", -1);
+        for (int i = 0; i < words.length; i++) {
+            words[i] = SharedLevels.word(words[i], startsAddress && i == 0);
+        }
+        return String.join(".", words);
     }
 
     /** Returns the record key for a routing key, or null if the routing key is empty. */
@@ -107,12 +98,8 @@ final class RoutingKeys {
         if (routingKey.isEmpty()) {
             return null;
         }
-        String levels =
-                routingKey
-                        .replace("/", "%2F")
-                        .replace("+", "%2B")
-                        .replace("#", "%23")
-                        .replace('.', '/');
-        return levels.replace("%2E", ".").replace("%25", "%").getBytes(UTF_8);
+        String[] levels = routingKey.split("\\.", -1);
+        Arrays.setAll(levels, i -> SharedLevels.level(levels[i], false));
+        return String.join("/", levels).getBytes(UTF_8);
     }
 }

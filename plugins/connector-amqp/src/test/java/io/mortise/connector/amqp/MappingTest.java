@@ -19,6 +19,7 @@ import io.mortise.spi.record.Header;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.math.BigInteger;
@@ -67,7 +68,7 @@ class MappingTest {
     @Test
     void levelsAreWords() {
         SinkRecord record = record(List.of(new Header("h", "$1".getBytes(UTF_8))));
-        assertThat(RoutingKeys.of("${address}.${header.h}", record)).isEqualTo("t.a.1%2E5%25.$1");
+        assertThat(RoutingKeys.of("${address}.${header.h}", record)).isEqualTo("t.a.1%2E5%.$1");
         assertThat(RoutingKeys.recordKey(RoutingKeys.of("${key}", record))).isEqualTo(record.key());
     }
 
@@ -115,7 +116,7 @@ class MappingTest {
                 new SinkRecord("t", "t", 0, 0, -1, RoutingKeys.recordKey(original), null, headers);
         assertThat(RoutingKeys.of("${key} ${address}", same))
                 .isEqualTo(original + " t." + original);
-        assertThat(RoutingKeys.of("${key}", record(headers))).isEqualTo("a.1%2E5%25");
+        assertThat(RoutingKeys.of("${key}", record(headers))).isEqualTo("a.1%2E5%");
     }
 
     @Test
@@ -136,5 +137,14 @@ class MappingTest {
                                         properties,
                                         UnsupportedHeaders.REJECT))
                 .hasMessageContaining("amqp.timestamp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50%.off,50%/off", "a%25b,a%25b", "a+b,a%2Bb", "a%2Bb,a%252Bb", "v1%2E2.,v1.2/"})
+    void routingKeysMapAsInTheBrokersListener(String routingKey, String key) {
+        var record = new SinkRecord("t", "t", 0, 0, -1, key.getBytes(UTF_8), null, List.of());
+
+        assertThat(RoutingKeys.recordKey(routingKey)).asString(UTF_8).isEqualTo(key);
+        assertThat(RoutingKeys.of("${key}", record)).isEqualTo(routingKey);
     }
 }

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.mapping.SharedLevels;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;

@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.mortise.protocol.amqp.mapping;
+package io.mortise.mapping;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,19 +16,19 @@ import java.util.HexFormat;
  * byte. Text that looks like such an escape, or like one with {@code 25} repeated after the percent
  * sign, has one {@code 25} more on that side. Every other percent sign stays.
  */
-final class SharedLevels {
+public final class SharedLevels {
     private static final HexFormat ESCAPES = HexFormat.of().withUpperCase().withPrefix("%");
     private static final String PERCENT_DIGITS = "25";
 
     private SharedLevels() {}
 
     /** Returns the level of a word, which is the first of its key or a later one. */
-    static String level(String word, boolean first) {
+    public static String level(String word, boolean first) {
         return isPlain(word) ? word : convert(word, first, true);
     }
 
     /** Reverses {@link #level}. */
-    static String word(String level, boolean first) {
+    public static String word(String level, boolean first) {
         return isPlain(level) ? level : convert(level, first, false);
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -85,7 +86,7 @@ final class KafkaSink implements SinkConnector {
                         .between(0, Integer.MAX_VALUE)
                         .orElse("0")
                         .in("Advanced"));
-        settings.add(Bridge.NAME);
+        settings.add(Bridge.NAME.in("Records"));
         return settings;
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
@@ -86,7 +87,7 @@ final class KafkaSinkTask implements SinkTask {
         tolerant = settings.text("errors.tolerance").equals("all");
         transactional = settings.flag(KafkaSink.TRANSACTIONS);
         samePartition = settings.text(KafkaSink.PARTITION).equals("same");
-        bridge = new Bridge(settings);
+        bridge = Bridge.ofSink(context, settings.text("bootstrap.servers"));
         clock = context.plugin().clock();
         String timeout =
                 settings.below(KafkaSink.PRODUCER + ".").getOrDefault(TRANSACTION_TIMEOUT, "30000");
@@ -157,7 +158,9 @@ final class KafkaSinkTask implements SinkTask {
     @Override
     public void put(List<SinkRecord> batch, Rejections rejections) throws Exception {
         List<SinkRecord> records =
-                batch.stream().filter(it -> !bridge.hasForwarded(it.headers())).toList();
+                batch.stream()
+                        .filter(it -> !bridge.wouldReturn(it.headers(), remoteName(it)))
+                        .toList();
         long bytes = records.stream().mapToLong(this::size).sum();
         awaitRate(bytes - (long) OVERHEAD * records.size());
         long began = clock.nanoTime();
@@ -242,7 +245,7 @@ final class KafkaSinkTask implements SinkTask {
         int size = OVERHEAD;
         size += record.key() == null ? 0 : record.key().length;
         size += record.value() == null ? 0 : record.value().length;
-        for (Header header : bridge.mark(record.headers())) {
+        for (Header header : bridge.mark(record.headers(), record.topic())) {
             size += header.name().length() + header.value().length + 10;
         }
         return size;
@@ -354,15 +357,19 @@ final class KafkaSinkTask implements SinkTask {
                 || failure instanceof InvalidRecordException;
     }
 
+    private String remoteName(SinkRecord record) {
+        return settings.text(KafkaSink.TOPIC).replace("${topic}", record.origin());
+    }
+
     private ProducerRecord<byte[], byte[]> outgoing(SinkRecord record) {
         var outgoing =
                 new ProducerRecord<>(
-                        settings.text(KafkaSink.TOPIC).replace("${topic}", record.origin()),
+                        remoteName(record),
                         samePartition ? record.partition() : null,
                         record.timestampMillis() < 0 ? null : record.timestampMillis(),
                         record.key(),
                         record.value());
-        for (Header header : bridge.mark(record.headers())) {
+        for (Header header : bridge.mark(record.headers(), record.topic())) {
             outgoing.headers().add(header.name(), NullHeaders.valueOf(header));
         }
         return outgoing;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -94,7 +95,7 @@ final class KafkaSource extends KafkaReader {
                         .between(0, Long.MAX_VALUE)
                         .orElse("0")
                         .in("Records"));
-        settings.add(Bridge.NAME);
+        settings.add(Bridge.NAME.in("Records"));
         return settings;
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
@@ -121,7 +122,7 @@ final class KafkaSourceTask implements SourceTask {
         settings = context.settings();
         pattern = Pattern.compile(settings.text(KafkaSource.PATTERN));
         samePartition = settings.text(KafkaSource.PARTITION).equals("same");
-        bridge = new Bridge(settings);
+        bridge = Bridge.ofSource(context, settings.text("bootstrap.servers"));
         maxAgeMillis = settings.integer(KafkaSource.MAX_AGE);
         Object fetchBytes =
                 Cluster.config(settings, KafkaSource.CONSUMER).get(AnswerLimit.FETCH_BYTES);
@@ -381,6 +382,7 @@ final class KafkaSourceTask implements SourceTask {
             List<SourceRecord> selected) {
         long oldest = context.plugin().clock().wallMillis() - maxAgeMillis;
         int expired = 0;
+        String destination = localName(from.topic());
         Position last = next.get(from).movedTo(end.offset(), end.leaderEpoch());
         SourcePosition unreported = polled.isEmpty() ? move(from, last) : null;
         for (ConsumerRecord<byte[], byte[]> record : polled) {
@@ -392,13 +394,13 @@ final class KafkaSourceTask implements SourceTask {
                             record.offset() == polled.getLast().offset()
                                     ? last
                                     : last.movedTo(record.offset() + 1, record.leaderEpoch()));
-            if (bridge.hasForwarded(headers)) {
+            if (bridge.wouldReturn(headers, destination)) {
                 continue;
             }
             if (maxAgeMillis > 0 && record.timestamp() >= 0 && record.timestamp() < oldest) {
                 expired++;
             } else {
-                selected.add(incoming(record, bridge.mark(headers), unreported));
+                selected.add(incoming(record, bridge.mark(headers, from.topic()), unreported));
                 unreported = null;
             }
         }

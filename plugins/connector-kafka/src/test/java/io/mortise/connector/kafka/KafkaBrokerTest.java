@@ -15,6 +15,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,8 +199,9 @@ class KafkaBrokerTest {
         }
     }
 
-    @Test
-    void bridgeSkipsItsOwnAndOldRecords() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\"bridge.name\": \"b\", "})
+    void bridgeSkipsItsOwnAndOldRecords(String name) throws Exception {
         try (var other = ConnectorBroker.start(far);
                 var broker = ConnectorBroker.start(near, PLUGIN)) {
             other.topic("both", 1);
@@ -211,9 +214,7 @@ class KafkaBrokerTest {
                 long twoHoursAgo = System.currentTimeMillis() - 7_200_000;
                 producer.send(new ProducerRecord<>("both", 0, twoHoursAgo, "far", "old")).get();
             }
-            String common =
-                    "{\"bootstrap.servers\": \"%s\", \"bridge.name\": \"b\", "
-                            .formatted(other.bootstrap());
+            String common = "{\"bootstrap.servers\": \"%s\", %s".formatted(other.bootstrap(), name);
             broker.connector("out", PLUGIN, "both", common + "\"type\": \"sink\"}");
             broker.connector(
                     "in",

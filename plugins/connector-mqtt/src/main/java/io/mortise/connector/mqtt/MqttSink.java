@@ -42,7 +42,7 @@ final class MqttSink implements SinkConnector {
                         .in("Messages"));
         settings.add(
                 Setting.flag(Remote.RETAIN, "Keeps the retain flag of each message.")
-                        .orElse("false")
+                        .orElse("true")
                         .in("Messages"));
         settings.add(UnsupportedHeaders.SETTING.in("Messages"));
         return settings;

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mqtt;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
@@ -46,9 +45,11 @@ final class MqttSinkTask implements SinkTask {
     private final Settings settings;
     private final String clientId;
     private final boolean tolerant;
+    private final Bridge bridge;
     private @Nullable MqttAsyncClient client;
     private int windowSize;
     private long maxPacketBytes;
+    private boolean retainAvailable;
 
     /**
      * True if the last batch failed. The next batch is then sent one message at a time, so that no
@@ -61,6 +62,7 @@ final class MqttSinkTask implements SinkTask {
     MqttSinkTask(TaskContext context) {
         settings = context.settings();
         clientId = Remote.clientId(context);
+        bridge = Bridge.ofSink(context, settings.text("url"));
         tolerant = settings.text("errors.tolerance").equals("all");
     }
 
@@ -82,6 +84,7 @@ final class MqttSinkTask implements SinkTask {
                 Math.min(
                         IN_FLIGHT,
                         Objects.requireNonNullElse(limits.getReceiveMaximum(), IN_FLIGHT));
+        retainAvailable = limits.isRetainAvailable();
         maxPacketBytes = Objects.requireNonNullElse(limits.getMaximumPacketSize(), Long.MAX_VALUE);
     }
 
@@ -93,10 +96,10 @@ final class MqttSinkTask implements SinkTask {
         try {
             for (SinkRecord record : records) {
                 current = record;
-                if (wasForwardedByBridge(record)) {
+                String topic = topic(record);
+                if (bridge.wouldReturn(record.headers(), topic)) {
                     continue;
                 }
-                String topic = topic(record);
                 String why = fault(record, topic);
                 if (why != null || failed || window.size() >= windowSize) {
                     publish(window, rejected);
@@ -210,26 +213,15 @@ final class MqttSinkTask implements SinkTask {
                 : null;
     }
 
-    private boolean wasForwardedByBridge(SinkRecord record) {
-        String bridge = settings.text(Remote.BRIDGE);
-        return !bridge.isEmpty()
-                && record.headers().stream()
-                        .anyMatch(
-                                it ->
-                                        it.name().equals(Remote.CARRIED)
-                                                && new String(it.value(), UTF_8).equals(bridge));
-    }
-
     private MqttMessage message(SinkRecord record) {
         var message = new MqttMessage(record.value() == null ? new byte[0] : record.value());
         message.setQos(Integer.parseInt(settings.text(Remote.QOS)));
         List<Header> headers = new ArrayList<>(record.headers());
-        message.setRetained(
+        boolean retained =
                 settings.flag(Remote.RETAIN)
-                        && headers.removeIf(it -> it.name().equals(HeaderNames.RETAINED)));
-        if (settings.has(Remote.BRIDGE)) {
-            headers.add(new Header(Remote.CARRIED, settings.text(Remote.BRIDGE).getBytes(UTF_8)));
-        }
+                        && headers.removeIf(it -> it.name().equals(HeaderNames.RETAINED));
+        message.setRetained(retained && retainAvailable);
+        headers = bridge.mark(headers, Address.mqttTopic(record.topic(), record.key()));
         message.setProperties(PropertyMapping.properties(headers, UnsupportedHeaders.of(settings)));
         return message;
     }

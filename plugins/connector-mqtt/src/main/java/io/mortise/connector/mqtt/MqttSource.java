@@ -46,9 +46,9 @@ final class MqttSource implements SourceConnector {
         settings.add(
                 Setting.flag(
                                 Remote.RETAIN,
-                                "Keeps the retain flag, and so copies the retained messages too."
-                                        + " The source then has one task.")
-                        .orElse("false")
+                                "Keeps the retain flag, and so copies the retained messages too. By"
+                                    + " default true, unless the source has several tasks. If it is"
+                                    + " set to true, the source has one task.")
                         .in("Messages"));
         return settings;
     }

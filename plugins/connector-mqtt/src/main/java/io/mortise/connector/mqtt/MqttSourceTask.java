@@ -4,6 +4,7 @@ package io.mortise.connector.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;
@@ -20,7 +21,6 @@ import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
-import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -46,6 +46,7 @@ final class MqttSourceTask implements SourceTask {
     private final Settings settings;
     private final String shareName;
     private final String clientId;
+    private final Bridge bridge;
     private final boolean shared;
     private final boolean keepsRetainFlag;
     private final Set<SourceRecord> retained = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -63,7 +64,8 @@ final class MqttSourceTask implements SourceTask {
         settings = context.settings();
         shareName = Remote.name(context);
         shared = context.count() > 1;
-        keepsRetainFlag = settings.flag(Remote.RETAIN);
+        keepsRetainFlag = settings.has(Remote.RETAIN) ? settings.flag(Remote.RETAIN) : !shared;
+        bridge = Bridge.ofSource(context, settings.text("url"));
         clientId = Remote.clientId(context);
     }
 
@@ -116,7 +118,7 @@ final class MqttSourceTask implements SourceTask {
         open.arrived.drainTo(polled, MAX_MESSAGES - 1);
         open.room.release(polled.stream().mapToInt(Arrived::bytes).sum());
         for (Arrived each : polled) {
-            if (!isOurs(each.message())) {
+            if (!wouldReturn(each)) {
                 records.add(record(each));
                 if (keepsRetainFlag && each.message().isRetained()) {
                     retained.add(records.getLast());
@@ -134,34 +136,24 @@ final class MqttSourceTask implements SourceTask {
         return retained.contains(record);
     }
 
-    private boolean isOurs(MqttMessage message) {
-        return settings.has(Remote.BRIDGE)
-                && properties(message).stream()
-                        .anyMatch(
-                                it ->
-                                        it.getKey().equals(Remote.CARRIED)
-                                                && it.getValue()
-                                                        .equals(settings.text(Remote.BRIDGE)));
+    private boolean wouldReturn(Arrived arrived) {
+        return bridge.wouldReturn(
+                PropertyMapping.headers(arrived.message().getProperties()), localTopic(arrived));
     }
 
-    private static List<UserProperty> properties(MqttMessage message) {
-        MqttProperties properties = message.getProperties();
-        return properties == null ? List.of() : properties.getUserProperties();
+    private String localTopic(Arrived arrived) {
+        String there = arrived.topic();
+        String prefix = settings.text(Remote.REMOTE);
+        return settings.text(Remote.LOCAL)
+                + (there.startsWith(prefix) ? there.substring(prefix.length()) : there);
     }
 
     private SourceRecord record(Arrived arrived) {
-        String there = arrived.topic();
-        String prefix = settings.text(Remote.REMOTE);
-        Address address =
-                Address.of(
-                        settings.text(Remote.LOCAL)
-                                + (there.startsWith(prefix)
-                                        ? there.substring(prefix.length())
-                                        : there));
-        List<Header> headers = PropertyMapping.headers(arrived.message().getProperties());
-        if (settings.has(Remote.BRIDGE)) {
-            headers.add(new Header(Remote.CARRIED, settings.text(Remote.BRIDGE).getBytes(UTF_8)));
-        }
+        Address address = Address.of(localTopic(arrived));
+        List<Header> headers =
+                bridge.mark(
+                        PropertyMapping.headers(arrived.message().getProperties()),
+                        arrived.topic());
         String key = address.key();
         return new SourceRecord(
                 address.topic(),
@@ -181,7 +173,7 @@ final class MqttSourceTask implements SourceTask {
             // committed.
             int left = records.size();
             for (Arrived each : polled) {
-                if (!isOurs(each.message()) && left-- == 0) {
+                if (!wouldReturn(each) && left-- == 0) {
                     break;
                 }
                 acknowledge(open, each);

@@ -4,6 +4,7 @@ package io.mortise.connector.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -28,11 +29,8 @@ final class Remote {
     static final String QOS = "qos";
     static final String LOCAL = "local.prefix";
     static final String REMOTE = "remote.prefix";
-    static final String BRIDGE = "bridge.name";
-    static final String RETAIN = "retain";
 
-    /** The User Property and record header that names the bridge that forwarded a message. */
-    static final String CARRIED = "mortise-bridge";
+    static final String RETAIN = "retain";
 
     private static final int TIMEOUT_SECONDS = 20;
 
@@ -61,11 +59,7 @@ final class Remote {
                         .in("Messages"),
                 Setting.text(REMOTE, "The prefix that remote topics have and local topics do not.")
                         .in("Messages"),
-                Setting.text(
-                                BRIDGE,
-                                "Set the same name on a sink and a source so that messages are not "
-                                        + "forwarded back to their origin.")
-                        .in("Messages"));
+                Bridge.NAME.in("Messages"));
     }
 
     static List<SettingFault> faults(Settings settings) {

@@ -65,8 +65,7 @@ class MqttBrokerTest {
     }
 
     private static String settings(Mosquitto server, String type, String more) {
-        return "{\"type\": \"%s\", %s \"url\": \"%s\", \"bridge.name\": \"plant\"}"
-                .formatted(type, more, server.url());
+        return "{\"type\": \"%s\", %s \"url\": \"%s\"}".formatted(type, more, server.url());
     }
 
     @Test
@@ -90,6 +89,26 @@ class MqttBrokerTest {
                         .extracting(it -> it.value())
                         .containsExactly("a", "b");
             }
+        }
+    }
+
+    @Test
+    void aMessageIsRelayedToAnotherBrokerAndBackToAnotherTopic() throws Exception {
+        try (var first = new Mosquitto();
+                var second = new Mosquitto();
+                var broker = ConnectorBroker.start(data, PLUGIN)) {
+            broker.topic("plant", 1);
+            broker.topic("echo", 1);
+            broker.connector("in", PLUGIN, "", settings(first, "source", ""));
+            broker.connector(
+                    "back", PLUGIN, "", settings(second, "source", "\"local.prefix\": \"echo/\","));
+            broker.awaitState("in", "RUNNING");
+            broker.awaitState("back", "RUNNING");
+            broker.connector("out", PLUGIN, "plant", settings(second, "sink", ""));
+
+            first.publish(List.of("plant/a"), List.of("relayed"));
+
+            assertThat(values(broker.read("echo", 1))).containsExactly("plant/a=relayed");
         }
     }
 }

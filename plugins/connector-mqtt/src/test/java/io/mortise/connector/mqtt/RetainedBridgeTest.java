@@ -77,7 +77,23 @@ class RetainedBridgeTest {
     }
 
     @Test
-    void withoutTheSettingNoMessageIsRetained() throws Exception {
+    void theRetainFlagIsKeptByDefault() throws Exception {
+        try (var old = new Mosquitto();
+                var broker = ConnectorBroker.start(data, PLUGIN)) {
+            retain(old.port(), "plant/valve", "open");
+            broker.publish("plant/fan", "slow", true);
+            String settings = "{\"type\": \"%s\", \"url\": \"%s\"}";
+            broker.connector("in", PLUGIN, "", settings.formatted("source", old.url()));
+            broker.connector("out", PLUGIN, "plant", settings.formatted("sink", old.url()));
+
+            Map<String, String> expected = Map.of("plant/valve", "open", "plant/fan", "slow");
+            awaitRetained(broker.mqttPort(), expected);
+            awaitRetained(old.port(), expected);
+        }
+    }
+
+    @Test
+    void noMessageIsRetainedIfTheSettingIsOff() throws Exception {
         try (var old = new Mosquitto();
                 var broker = ConnectorBroker.start(data, PLUGIN)) {
             retain(old.port(), "plant/valve", "open");
@@ -121,7 +137,7 @@ class RetainedBridgeTest {
                 .formatted(
                         type,
                         server.url(),
-                        retain ? "\"retain\": true, \"tasks.max\": 2" : "\"tasks.max\": 1");
+                        retain ? "\"retain\": true, \"tasks.max\": 2" : "\"retain\": false");
     }
 
     private static Mqtt5BlockingClient connect(int port) {

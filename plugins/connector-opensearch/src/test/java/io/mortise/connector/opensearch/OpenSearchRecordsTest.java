@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
@@ -593,5 +594,38 @@ class OpenSearchRecordsTest {
             }
         }
         assertThat(sources(topic)).containsExactly("{\"site\":1}", "{\"site\":2}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto,'{\"a\":3,\"c\":4}'", "keep,'{\"a\":3,\"b\":2,\"c\":4}'"})
+    void aReplacedDocumentReplacesAnUpsertedOne(String missingFields, String expected)
+            throws Exception {
+        var settings =
+                Map.of(
+                        "connection.url",
+                        server.url(),
+                        "document.id.strategy",
+                        "key",
+                        "write.method",
+                        "upsert",
+                        "missing.fields",
+                        missingFields);
+        try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, "x", "{\"a\":1,\"b\":2}".getBytes(UTF_8));
+            harness.append(
+                    new SinkRecord(
+                            topic,
+                            topic,
+                            0,
+                            1,
+                            0,
+                            "x".getBytes(UTF_8),
+                            "{\"a\":3}".getBytes(UTF_8),
+                            List.of(new FieldTypes(Map.of(), true).toHeader())));
+            harness.append(0, 2, "x", "{\"c\":4}".getBytes(UTF_8));
+            run.finish();
+        }
+        assertThat(sources(topic)).containsExactly(expected);
     }
 }

@@ -42,6 +42,7 @@ public final class ActionMapper {
     private final boolean byKey;
     private final String method;
     private final boolean deletes;
+    private final boolean keepsMissingFields;
     private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     public ActionMapper(Settings settings, UnaryOperator<String> qualifiedTopic) {
@@ -49,6 +50,7 @@ public final class ActionMapper {
         this.index = new IndexPattern(settings.text(SinkSettings.INDEX));
         this.byKey = SinkSettings.byKey(settings);
         this.method = settings.text(SinkSettings.METHOD);
+        this.keepsMissingFields = settings.text(SinkSettings.MISSING_FIELDS).equals("keep");
         this.deletes = settings.flag(SinkSettings.DELETES);
     }
 
@@ -131,14 +133,21 @@ public final class ActionMapper {
         return source.value() == null
                 ? "delete"
                 : switch (method) {
-                    case SinkSettings.UPSERT -> "update";
+                    case SinkSettings.UPSERT -> isUpdate(source) ? "update" : "index";
                     case SinkSettings.DATA_STREAM -> "create";
                     default -> "index";
                 };
     }
 
+    /** Returns true if a record is merged into its document instead of replacing it. */
+    private boolean isUpdate(SinkRecord source) {
+        FieldTypes declared = types.read(source.headers());
+        return method.equals(SinkSettings.UPSERT)
+                && (keepsMissingFields || !declared.whole() || !declared.unchanged().isEmpty());
+    }
+
     private void head(SinkRecord source, ByteArrayOutputStream lines) throws IOException {
-        boolean update = method.equals(SinkSettings.UPSERT);
+        boolean update = isUpdate(source);
 
         try (JsonGenerator out = generator(lines)) {
             out.writeStartObject();
@@ -147,7 +156,7 @@ public final class ActionMapper {
             out.writeStringField("_id", id(source));
             if (update && source.value() != null) {
                 out.writeNumberField("retry_on_conflict", 3);
-            } else if (!update && !method.equals(SinkSettings.DATA_STREAM)) {
+            } else if (versioned() && !method.equals(SinkSettings.DATA_STREAM)) {
                 out.writeNumberField("version", version(source));
                 out.writeStringField("version_type", "external_gte");
             }
@@ -197,7 +206,7 @@ public final class ActionMapper {
 
     /** Writes the document on one line, without losing digits of numbers. */
     private void body(SinkRecord source, ByteArrayOutputStream lines) throws IOException {
-        boolean update = method.equals(SinkSettings.UPSERT);
+        boolean update = isUpdate(source);
         try (JsonParser in = StrictUtf8.parser(JSON, source.value());
                 JsonGenerator out = generator(lines)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {

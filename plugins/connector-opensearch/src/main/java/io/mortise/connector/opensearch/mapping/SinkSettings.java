@@ -20,6 +20,7 @@ public final class SinkSettings {
     static final String UPSERT = "upsert";
     static final String DATA_STREAM = "data_stream";
     static final String DELETES = "delete.on.null.values";
+    static final String MISSING_FIELDS = "missing.fields";
     private static final String DOCUMENTS = "Documents";
 
     private SinkSettings() {}
@@ -51,6 +52,15 @@ public final class SinkSettings {
                                                 + " data_stream appends to a data stream.")
                                 .oneOf(INSERT, UPSERT, DATA_STREAM)
                                 .orElse(INSERT)
+                                .in(DOCUMENTS),
+                        Setting.text(
+                                        MISSING_FIELDS,
+                                        "Whether an upsert keeps the fields that a record lacks."
+                                                + " auto deletes them if the record is a replaced"
+                                                + " document.")
+                                .oneOf("auto", "keep")
+                                .orElse("auto")
+                                .onlyIf(METHOD + "=" + UPSERT)
                                 .in(DOCUMENTS),
                         Setting.flag(
                                         DELETES,

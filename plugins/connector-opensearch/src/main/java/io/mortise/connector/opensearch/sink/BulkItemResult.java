@@ -22,19 +22,26 @@ record BulkItemResult(Kind kind, String why) {
         /** A temporary failure. The document is sent again. */
         BUSY,
         /** A permanent failure. The record is rejected. */
-        INVALID
+        INVALID,
+        /** A failure that either the document or the cluster may have caused. */
+        UNKNOWN
     }
 
     private static final int CONFLICT = 409;
     private static final Pattern VERSIONS =
             Pattern.compile("current version \\[(\\d{1,18})] is higher .*provided \\[(\\d{1,18})]");
 
-    /** The types of errors that a document causes. All others describe the cluster's state. */
+    /** The types of errors that a document causes. */
     private static final Pattern DOCUMENT_ERROR =
             Pattern.compile(
                     "pars(e|ing)|mapp(er|ing)|x_content|illegal_argument|number_format|script"
                             + "|fail_processor|invalid_index_name|max_bytes_length|class_cast"
                             + "|action_request_validation|timestamp_error");
+
+    /** The types of errors that describe the cluster, an index or a shard. */
+    private static final Pattern STATE_ERROR =
+            Pattern.compile(
+                    "^validation_|cluster_block|index_closed|node|transport|connect|shard|engine|translog|i_o_|timeout|circuit|snapshot");
 
     /** States of the cluster that are reported as an illegal argument. */
     private static final Pattern CLUSTER_STATE =
@@ -73,16 +80,18 @@ record BulkItemResult(Kind kind, String why) {
         if (!cause.isMissingNode()) {
             why += ": " + cause.asText();
         }
-        if (status == 429 || status >= 500 || type.equals("cluster_block_exception")) {
+        if (status == 429 || status > 500 || STATE_ERROR.matcher(type).find()) {
             return new BulkItemResult(Kind.BUSY, why);
         }
         if (status == 401 || status == 403 || type.equals("index_not_found_exception")) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG, "the cluster refuses the write: " + why);
         }
-        boolean invalid =
-                DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();
-        return new BulkItemResult(invalid ? Kind.INVALID : Kind.BUSY, why);
+        if (CLUSTER_STATE.matcher(reason).lookingAt()) {
+            return new BulkItemResult(Kind.BUSY, why);
+        }
+        boolean invalid = status < 500 && DOCUMENT_ERROR.matcher(type).find();
+        return new BulkItemResult(invalid ? Kind.INVALID : Kind.UNKNOWN, why);
     }
 
     private static boolean isFromOtherPartition(String conflict) {

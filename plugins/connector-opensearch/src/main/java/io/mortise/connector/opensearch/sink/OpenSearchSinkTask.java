@@ -6,6 +6,8 @@ import io.mortise.connector.opensearch.client.Cluster;
 import io.mortise.connector.opensearch.client.Cluster.Answer;
 import io.mortise.connector.opensearch.mapping.Action;
 import io.mortise.connector.opensearch.mapping.ActionMapper;
+import io.mortise.spi.connector.RecordTarget;
+import io.mortise.spi.connector.RecordWriter;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -21,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Writes records with bulk requests. The cluster returns a result for each document: temporary
- * failures are retried, and permanent failures reject the record.
+ * failures are retried, and permanent failures reject the record. A batch with an unknown failure
+ * is passed to a {@link RecordWriter}, which finds out whether a record causes it.
  */
 final class OpenSearchSinkTask implements SinkTask {
     private static final int MAX_BYTES = 8 << 20;
@@ -31,6 +34,7 @@ final class OpenSearchSinkTask implements SinkTask {
     private final TaskContext context;
     private final ActionMapper mapper;
     private final boolean tolerant;
+    private final RecordWriter writer;
     private @Nullable Cluster cluster;
 
     /** The reason for the most recent temporary failure of a document. */
@@ -39,6 +43,7 @@ final class OpenSearchSinkTask implements SinkTask {
     OpenSearchSinkTask(TaskContext context) {
         this.context = context;
         this.mapper = new ActionMapper(context.settings(), context::qualifiedTopic);
+        this.writer = new RecordWriter(context.settings(), new Target());
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
@@ -52,6 +57,18 @@ final class OpenSearchSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        if (writer.hasSuspect()) {
+            writer.write(records, rejections);
+            return;
+        }
+        try {
+            writeAll(records, rejections);
+        } catch (UnknownFailureException _) {
+            writer.write(records, rejections);
+        }
+    }
+
+    private void writeAll(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<Action> all = new ArrayList<>();
         for (SinkRecord record : records) {
             Action action = mapper.map(record);
@@ -80,6 +97,20 @@ final class OpenSearchSinkTask implements SinkTask {
 
     /** Writes actions in order, retries temporary failures, and collects the rejected records. */
     private void write(List<Action> actions, List<RejectedRecord> rejected) throws Exception {
+        deliver(actions);
+        for (Action action : actions) {
+            if (action.rejectionReason() != null) {
+                var one = new RejectedRecord(action.source(), action.rejectionReason());
+                if (!tolerant) {
+                    throw new RejectedRecordException(one);
+                }
+                rejected.add(one);
+            }
+        }
+    }
+
+    /** Sends actions until each is written, or is replaced in the list by its rejection. */
+    private void deliver(List<Action> actions) throws Exception {
         List<Integer> left = new ArrayList<>();
         for (int i = 0; i < actions.size(); i++) {
             if (actions.get(i).rejectionReason() == null) {
@@ -102,20 +133,11 @@ final class OpenSearchSinkTask implements SinkTask {
                 TimeUnit.MILLISECONDS.sleep(context.plugin().random().nextLong(pause / 2, pause));
             }
         }
-        for (Action action : actions) {
-            if (action.rejectionReason() != null) {
-                var one = new RejectedRecord(action.source(), action.rejectionReason());
-                if (!tolerant) {
-                    throw new RejectedRecordException(one);
-                }
-                rejected.add(one);
-            }
-        }
     }
 
     /** Sends the actions at the given indexes, and returns the indexes to send again. */
     private List<Integer> send(List<Action> actions, List<Integer> which)
-            throws RetriableException, InterruptedException {
+            throws RetriableException, InterruptedException, UnknownFailureException {
         Cluster open = cluster;
         if (open == null) {
             throw new IllegalStateException("put before start");
@@ -133,6 +155,8 @@ final class OpenSearchSinkTask implements SinkTask {
             } else if (verdict.kind() == BulkItemResult.Kind.BUSY) {
                 busy = verdict.why();
                 again.add(place);
+            } else if (verdict.kind() == BulkItemResult.Kind.UNKNOWN) {
+                throw new UnknownFailureException(verdict.why());
             }
         }
         return again.isEmpty() || mapper.versioned()
@@ -143,7 +167,7 @@ final class OpenSearchSinkTask implements SinkTask {
     }
 
     private List<Integer> halved(List<Action> actions, List<Integer> which)
-            throws RetriableException, InterruptedException {
+            throws RetriableException, InterruptedException, UnknownFailureException {
         int middle = which.size() / 2;
         if (middle == 0) {
             Action action = actions.get(which.getFirst());
@@ -177,5 +201,54 @@ final class OpenSearchSinkTask implements SinkTask {
     @Override
     public void close() {
         stop();
+    }
+
+    /** The cluster as a system that accepts or refuses a whole request. */
+    private final class Target implements RecordTarget {
+        @Override
+        public byte[] encode(SinkRecord record) throws RejectedRecordException {
+            Action action = mapper.map(record);
+            if (action.rejectionReason() != null) {
+                throw new RejectedRecordException(
+                        new RejectedRecord(record, action.rejectionReason()));
+            }
+            return action.lines();
+        }
+
+        @Override
+        public boolean isFull(long bytes) {
+            return bytes >= MAX_BYTES;
+        }
+
+        @Override
+        public @Nullable Refusal send(List<Part> parts) throws Exception {
+            List<Action> actions = new ArrayList<>();
+            parts.forEach(it -> actions.add(new Action(it.record(), it.bytes(), null)));
+            try {
+                deliver(actions);
+            } catch (UnknownFailureException e) {
+                return new Refusal(String.valueOf(e.getMessage()), false);
+            }
+            for (Action action : actions) {
+                if (action.rejectionReason() != null) {
+                    return new Refusal(action.rejectionReason(), true);
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public boolean allowsProbes() {
+            return true; // A document that is written again has the same id and content.
+        }
+    }
+
+    /** Thrown at a result of the kind {@link BulkItemResult.Kind#UNKNOWN}. */
+    private static final class UnknownFailureException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        UnknownFailureException(String answer) {
+            super(answer);
+        }
     }
 }

@@ -33,7 +33,7 @@ class BulkItemResultTest {
     @CsvSource({
         "index_closed_exception,closed,BUSY",
         "validation_exception,too many shards,BUSY",
-        "unknown_exception,unknown,BUSY",
+        "unknown_exception,unknown,UNKNOWN",
         "illegal_argument_exception,no write index is defined for alias,BUSY",
         "illegal_argument_exception,Document contains an immense term,INVALID",
         "document_parsing_exception,failed to parse,INVALID"

@@ -4,6 +4,7 @@ package io.mortise.connector.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -215,7 +216,7 @@ final class FileSourceTest extends SourceConnectorTck {
     void otherContentUnderTheSameInodeIsReadFromItsBeginning() throws Exception {
         Path log = data.resolve("in/a.log");
         Files.writeString(log, "1\n");
-        try (SourceHarness harness = harness()) {
+        try (SourceHarness harness = harness("errors.tolerance", "all")) {
             brought(harness, 1);
             Files.writeString(log, "2\n3\n");
             try (SourceRun run = harness.task()) {
@@ -343,7 +344,7 @@ final class FileSourceTest extends SourceConnectorTck {
     void aReplacedFileContinuesOnlyIfAllThatWasReadIsUnchanged() throws Exception {
         String padding = "\n".repeat(2_000);
         replace(padding + "1\n");
-        try (SourceHarness harness = harness()) {
+        try (SourceHarness harness = harness("errors.tolerance", "all")) {
             brought(harness, 1);
             replace(padding + "1\n2\n");
             try (SourceRun run = harness.task()) {
@@ -353,6 +354,53 @@ final class FileSourceTest extends SourceConnectorTck {
             }
             replace(padding + "9\n2\n3\n");
             assertThat(values(harness, 6)).containsExactly("1", "2", "3", "9", "2", "3");
+        }
+    }
+
+    @Test
+    void contentThatVanishedWhileStoppedIsAGap() throws Exception {
+        add("a.log", "1\n", UTF_8);
+        try (SourceHarness harness = harness()) {
+            brought(harness, 1);
+            add("a.log", "2\n", UTF_8);
+            replace("3\n");
+
+            String error = catchThrowable(() -> brought(harness, 2)).getMessage();
+            assertThat(error).contains("any lines after byte 2");
+            assertThat(harness.records()).hasSize(1);
+
+            var position =
+                    new SourcePosition("a.log", error.replaceFirst(".*'a.log=([^']+)'.*", "$1"));
+            try (SourceRun run = harness.task()) {
+                run.commit(
+                        List.of(
+                                new SourceRecord(
+                                        "of-a",
+                                        -1,
+                                        -1,
+                                        null,
+                                        "set".getBytes(UTF_8),
+                                        List.of(),
+                                        position)));
+            }
+            assertThat(values(harness, 3)).containsExactly("1", "set", "3");
+        }
+    }
+
+    @Test
+    void replacingAFileThatWasReadToItsEndIsNoGap() throws Exception {
+        add("a.log", "1\n", UTF_8);
+        try (SourceHarness harness = harness()) {
+            try (SourceRun run = harness.task()) {
+                run.bring(records -> records.size() == 1);
+                replace("2\n");
+                run.bring(records -> records.size() == 2);
+                replace("");
+                assertThat(run.poll()).isEmpty();
+            }
+            add("a.log", "3\n", UTF_8);
+
+            assertThat(values(harness, 3)).containsExactly("1", "2", "3");
         }
     }
 

@@ -440,6 +440,24 @@ class MongoSourceTest {
     }
 
     @Test
+    @Tag("deep")
+    void aToleratedGapContinuesWithTheOldestChange() throws Exception {
+        try (SourceHarness harness = harness("errors.tolerance", "all")) {
+            try (SourceRun run = harness.task()) {
+                begin(run);
+            }
+            server.collection(name).insertOne(BsonDocument.parse("{_id: 'lost'}"));
+            server.forget();
+            server.collection(name).insertOne(BsonDocument.parse("{_id: 'kept'}"));
+            try (SourceRun run = harness.task()) {
+                run.bring(records -> !records.isEmpty());
+            }
+
+            assertThat(values(harness)).singleElement().asString().contains("kept");
+        }
+    }
+
+    @Test
     void wrongSettingsAreNamed() {
         var settings =
                 new Settings(

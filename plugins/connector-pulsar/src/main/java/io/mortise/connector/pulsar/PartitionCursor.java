@@ -20,7 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Tracks a source's progress in one partition: skips redelivered messages, joins chunks, and
@@ -42,7 +42,7 @@ final class PartitionCursor {
     private final String partition;
     private final boolean persistent;
     private final long maxChunkBytes;
-    private final Consumer<String> onLoss;
+    private final BiConsumer<String, MessageId> onLoss;
 
     /** The incomplete messages, by the UUID that their chunks share. */
     private final Map<String, ChunkedMessage> incomplete = new HashMap<>();
@@ -67,13 +67,13 @@ final class PartitionCursor {
      * Creates a cursor for a new consumer.
      *
      * @param committed the stored position, or null if there is none
-     * @param onLoss receives a description of each message that cannot be joined
+     * @param onLoss receives a description and the id of each message that cannot be joined
      */
     PartitionCursor(
             String partition,
             @Nullable MessageId committed,
             long maxChunkBytes,
-            Consumer<String> onLoss) {
+            BiConsumer<String, MessageId> onLoss) {
         this.partition = partition;
         this.persistent = !Connection.isNonPersistent(partition);
         this.committed = committed;
@@ -118,7 +118,7 @@ final class PartitionCursor {
         }
         String name = "message " + id + " of " + partition;
         if (chunks == null || chunks.chunkCount() < metadata.getNumChunksFromMsg()) {
-            onLoss.accept(name + " lacks some of its chunks");
+            onLoss.accept(name + " lacks some of its chunks", id);
             return null;
         }
         if (metadata.getUncompressedSize() > maxChunkBytes) {
@@ -131,7 +131,7 @@ final class PartitionCursor {
             }
             return payload;
         } catch (IOException e) {
-            onLoss.accept(name + " cannot be decompressed: " + e.getMessage());
+            onLoss.accept(name + " cannot be decompressed: " + e.getMessage(), id);
             return null;
         }
     }

@@ -4,6 +4,7 @@ package io.mortise.connector.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -21,8 +22,6 @@ import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ import java.util.concurrent.TimeUnit;
  * skipped.
  */
 final class PulsarSourceTask implements SourceTask {
-    private static final Logger LOG = LoggerFactory.getLogger(PulsarSourceTask.class);
+
     private static final int BATCH = 1_000;
     private static final int RECEIVED = 2_000;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
@@ -53,6 +52,7 @@ final class PulsarSourceTask implements SourceTask {
     private final TaskContext context;
     private final Settings settings;
     private final long maxChunkBytes;
+    private final boolean tolerant;
 
     private final Map<String, Consumer<byte[]>> consumers = new HashMap<>();
     private final Map<String, PartitionCursor> cursors = new HashMap<>();
@@ -70,8 +70,10 @@ final class PulsarSourceTask implements SourceTask {
     private List<String> partitions = List.of();
     private long lookedNanos;
 
-    /** The warning about the first lost message, if any. It outlasts reconnections. */
-    private List<String> warnings = List.of();
+    private final List<InputGap> gaps = new ArrayList<>();
+
+    /** True if the last poll ended before a gap, which waits until its records are committed. */
+    private boolean gapIsDeferred;
 
     /** A message of a partition. */
     private record Received(String partition, Message<byte[]> message) {
@@ -84,6 +86,7 @@ final class PulsarSourceTask implements SourceTask {
     PulsarSourceTask(TaskContext context) {
         this.context = context;
         this.settings = context.settings();
+        this.tolerant = settings.text("errors.tolerance").equals("all");
         this.maxChunkBytes = settings.integer(PulsarSource.MAX_CHUNK_BYTES);
     }
 
@@ -102,26 +105,28 @@ final class PulsarSourceTask implements SourceTask {
                             partition,
                             position == null ? null : id(position),
                             maxChunkBytes,
-                            this::onLoss));
+                            (description, id) -> onLoss(partition, description, id)));
             consumers.put(partition, consumer(opened, partition));
         }
     }
 
-    private void onLoss(String description) {
-        LOG.warn("Connector {}: {}, and is skipped", context.connector(), description);
-        if (warnings.isEmpty()) {
-            warnings =
-                    List.of(
-                            description
-                                    + ", and was skipped. The log names all such messages. Publish"
-                                    + " them again, and restart the connector to clear this"
-                                    + " warning");
-        }
+    private void onLoss(String partition, String description, MessageId id) {
+        String remedy =
+                Connection.isNonPersistent(partition)
+                        ? "restart the connector"
+                        : "pause the connector, run 'mortise connector positions %s --set %s=%s', and resume it"
+                                .formatted(context.connector(), partition, text(id));
+        gaps.add(new InputGap(description, 1, "To continue without it, " + remedy));
     }
 
     @Override
-    public List<String> warnings() {
-        return warnings;
+    public List<InputGap> gaps() {
+        if (gapIsDeferred) {
+            return List.of();
+        }
+        List<InputGap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
     }
 
     /**
@@ -184,6 +189,10 @@ final class PulsarSourceTask implements SourceTask {
 
     @Override
     public List<SourceRecord> poll() throws Exception {
+        if (gapIsDeferred) {
+            gapIsDeferred = false;
+            return List.of();
+        }
         watchPartitions();
         List<SourceRecord> records = new ArrayList<>();
         long now = context.plugin().clock().nanoTime();
@@ -197,6 +206,10 @@ final class PulsarSourceTask implements SourceTask {
                         cursor(each.partition()).accept(each.message(), now);
                 if (payload != null) {
                     records.add(record(each, payload.value()));
+                } else if (!tolerant && !gaps.isEmpty()) {
+                    // The position that passes the gap must not pass uncommitted records.
+                    gapIsDeferred = !records.isEmpty();
+                    return records;
                 }
             }
             limitChunks(now);
@@ -318,6 +331,8 @@ final class PulsarSourceTask implements SourceTask {
         received = new ArrayBlockingQueue<>(RECEIVED);
         room = new Semaphore(MAX_QUEUED_BYTES);
         cursors.clear();
+        gaps.clear();
+        gapIsDeferred = false;
     }
 
     @Override

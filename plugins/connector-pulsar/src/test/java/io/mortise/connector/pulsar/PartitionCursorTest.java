@@ -77,7 +77,7 @@ class PartitionCursorTest {
     }
 
     private PartitionCursor cursor(@Nullable MessageId committed) {
-        return new PartitionCursor("orders", committed, 1 << 20, losses::add);
+        return new PartitionCursor("orders", committed, 1 << 20, (loss, _) -> losses.add(loss));
     }
 
     private static MessageIdImpl id(int entry) {

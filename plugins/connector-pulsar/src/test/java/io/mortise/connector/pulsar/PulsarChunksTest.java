@@ -33,6 +33,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads chunked messages from a real Pulsar. */
 @Tag("system")
@@ -137,7 +139,9 @@ class PulsarChunksTest {
     }
 
     @Test
-    void statusReportsAMissingFirstChunk(@TempDir Path data) throws Exception {
+    void aMissingFirstChunkStopsTheSourceUntilItsPositionIsSet(@TempDir Path data)
+            throws Exception {
+        producer.send("before".getBytes(UTF_8));
         sendChunk("a", 1);
         producer.send("next".getBytes(UTF_8));
         try (var broker = ConnectorBroker.start(data, "connector-pulsar")) {
@@ -150,10 +154,25 @@ class PulsarChunksTest {
 {"type": "source", "service.url": "%s", "pulsar.topics": "%s"}
 """
                             .formatted(pulsar.url(), topic));
-            assertThat(broker.read(topic, 1)).extracting(it -> it.value()).containsExactly("next");
-            ConnectorBroker.await(
-                    () -> broker.status("in").toString().contains("lacks some of its chunks"),
-                    () -> "the status has no warning");
+            String error = broker.awaitState("in", "FAILED").path("lastError").asText();
+            assertThat(error).contains("lacks some of its chunks");
+            assertThat(broker.read(topic, 1))
+                    .extracting(it -> it.value())
+                    .containsExactly("before");
+
+            Matcher position = Pattern.compile("--set ([^=]+)=([^']+)'").matcher(error);
+            assertThat(position.find()).as(error).isTrue();
+            broker.request("POST", "/connectors/in/pause", null);
+            broker.request(
+                    "PATCH",
+                    "/connectors/in/positions",
+                    "{\"positions\": {\"%s\": \"%s\"}}"
+                            .formatted(position.group(1), position.group(2)));
+            broker.request("POST", "/connectors/in/resume", null);
+
+            assertThat(broker.read(topic, 2))
+                    .extracting(it -> it.value())
+                    .containsExactly("before", "next");
         }
     }
 

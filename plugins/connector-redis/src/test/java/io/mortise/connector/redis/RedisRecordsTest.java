@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import redis.clients.jedis.Protocol.Command;
@@ -500,5 +501,34 @@ class RedisRecordsTest {
             }
         }
         assertThat(server.ask(Command.LRANGE, topic, "0", "-1")).hasToString("[first, second]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto,'[a, 3]'", "keep,'[a, 3, b, 2]'"})
+    void aReplacedDocumentReplacesItsHash(String missingFields, String expected) throws Exception {
+        var settings =
+                Map.of(
+                        "connection.uri",
+                        server.uri(),
+                        "redis.type",
+                        "hash",
+                        "missing.fields",
+                        missingFields);
+        try (var harness = new SinkHarness(new RedisSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, "x", "{\"a\":1,\"b\":2}".getBytes(UTF_8));
+            harness.append(
+                    new SinkRecord(
+                            topic,
+                            topic,
+                            0,
+                            1,
+                            0,
+                            "x".getBytes(UTF_8),
+                            "{\"a\":3}".getBytes(UTF_8),
+                            List.of(new FieldTypes(Map.of(), true).toHeader())));
+            run.finish();
+        }
+        assertThat(server.ask(Command.HGETALL, topic + ":x")).hasToString(expected);
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.connector.file.source.LineReader.InvalidFileException;
 import io.mortise.connector.file.source.LineReader.InvalidLineException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
@@ -22,8 +23,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -45,12 +49,17 @@ public final class FileSourceTask implements SourceTask {
 
     private final Map<Path, TailedFile> open = new HashMap<>();
 
+    /** The names of the files that may have unread lines, because their end has not been seen. */
+    private final Set<String> unfinished = new HashSet<>();
+
+    private final List<InputGap> gaps = new ArrayList<>();
+
     /** The lines that the last poll skipped. */
     private final List<Skipped> skipped = new ArrayList<>();
 
     private long skippedBytes;
 
-    /** The positions after skipped lines that no record has reported yet, by file name. */
+    /** The positions that no record has reported yet, by file name. */
     private final Map<String, SourcePosition> unreportedPositions = new HashMap<>();
 
     /** A failure to throw once the records that precede it have been returned. */
@@ -67,7 +76,7 @@ public final class FileSourceTask implements SourceTask {
     public void start(Map<String, String> positions) throws RetriableException {
         positions.forEach((name, offset) -> places.put(name, FilePosition.of(offset)));
         try {
-            watched.find();
+            watched.find().forEach(path -> unfinished.add(nameOf(path)));
         } catch (IOException e) {
             throw away(e);
         }
@@ -96,6 +105,13 @@ public final class FileSourceTask implements SourceTask {
     @Override
     public List<Skipped> skipped() {
         return List.copyOf(skipped);
+    }
+
+    @Override
+    public List<InputGap> gaps() {
+        List<InputGap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
     }
 
     @Override
@@ -143,7 +159,12 @@ public final class FileSourceTask implements SourceTask {
         while (skipped.size() < MAX_RECORDS && skippedBytes < MAX_BYTES) {
             TailedFile file = open.get(path);
             if (file == null) {
-                file = rotation.resume(path, places.get(nameOf(path)));
+                FilePosition place = places.get(nameOf(path));
+                file =
+                        rotation.resume(
+                                path,
+                                place,
+                                start -> onLoss(path, Objects.requireNonNull(place), start));
                 follow(path, file);
                 if (file == null) {
                     return null;
@@ -152,6 +173,7 @@ public final class FileSourceTask implements SourceTask {
             try {
                 byte[] value = file.next();
                 if (value != null) {
+                    unfinished.add(nameOf(path));
                     places.put(nameOf(path), file.place());
                     unreportedPositions.remove(nameOf(path));
                     return value;
@@ -167,6 +189,9 @@ public final class FileSourceTask implements SourceTask {
                 skip(path, file.place(), invalid);
                 continue;
             }
+            if (!file.isTruncated()) {
+                unfinished.remove(nameOf(path));
+            }
             if (file.isAt(path) && !file.isTruncated()) {
                 warnIfStalled(path, file);
                 return null;
@@ -174,6 +199,22 @@ public final class FileSourceTask implements SourceTask {
             advance(path, file);
         }
         return null;
+    }
+
+    /** Handles content that is gone. That is a gap unless the task has read it to its end. */
+    private void onLoss(Path path, FilePosition place, FilePosition start) {
+        String name = nameOf(path);
+        if (unfinished.contains(name)) {
+            gaps.add(
+                    new InputGap(
+                            "%s has new content, and any lines after byte %d of its previous content are no longer available"
+                                    .formatted(path, place.bytes()),
+                            1,
+                            "To read the new content, pause the connector, run \"mortise connector positions %s --set '%s=%s'\", and resume it"
+                                    .formatted(context.connector(), name, start.offset())));
+        } else {
+            LOG.info("Connector {}: {} has new content", context.connector(), path);
+        }
     }
 
     private void warnIfStalled(Path path, TailedFile file) throws IOException {
@@ -221,7 +262,13 @@ public final class FileSourceTask implements SourceTask {
             places.remove(nameOf(path));
         } else {
             open.put(path, file);
-            places.put(nameOf(path), file.place());
+            FilePosition place = file.place();
+            FilePosition previous = places.put(nameOf(path), place);
+            if (previous != null && previous.bytes() > place.bytes()) {
+                // After a restart, the position in a finished file that is gone would be a gap.
+                unreportedPositions.put(
+                        nameOf(path), new SourcePosition(nameOf(path), place.offset()));
+            }
         }
     }
 
@@ -255,6 +302,8 @@ public final class FileSourceTask implements SourceTask {
         }
         open.clear();
         places.clear();
+        unfinished.clear();
+        gaps.clear();
         unreportedPositions.clear();
         failure = null;
     }

@@ -5,8 +5,6 @@ package io.mortise.connector.file.source;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Finds the file in which reading continues after a file was rotated, truncated or replaced. */
 final class Rotation {
-    private static final Logger LOG = LoggerFactory.getLogger(Rotation.class);
+
     private static final Pattern COUNTER = Pattern.compile("\\.(\\d{1,4})$");
 
     /** Oldest first. If the times are equal, a.log.2 precedes a.log.1. */
@@ -49,8 +48,14 @@ final class Rotation {
         this.settings = settings;
     }
 
-    /** Opens the file that continues a position of the path. Returns null if there is none. */
-    @Nullable TailedFile resume(Path path, @Nullable FilePosition place) throws IOException {
+    /**
+     * Opens the file that continues a position of the path. Returns null if there is none.
+     *
+     * @param onLoss receives the start of the returned file if the position's content is gone
+     */
+    @Nullable TailedFile resume(
+            Path path, @Nullable FilePosition place, Consumer<FilePosition> onLoss)
+            throws IOException {
         if (place == null) {
             return open(path);
         }
@@ -72,11 +77,7 @@ final class Rotation {
         rotated.removeIf(it -> it.modifiedMillis() == place.modifiedMillis());
         file = open(rotated.isEmpty() ? path : rotated.getFirst().path());
         if (file != null) {
-            LOG.warn(
-                    "{} has new content. The previous content was read up to byte {}"
-                            + " and is no longer available",
-                    path,
-                    place.bytes());
+            onLoss.accept(file.place());
         }
         return file;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.source;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.ChangeStreamIterable;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoChangeStreamCursor;
@@ -13,6 +14,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,9 @@ final class Changes implements AutoCloseable {
      * The resume token after the last event from {@link #next}; null until the server sends one.
      */
     private @Nullable BsonDocument token;
+
+    /** The time at which a stream without a token begins, or null for the present. */
+    private @Nullable BsonTimestamp startTime;
 
     /**
      * Creates a stream. With a token it is opened on the first read, otherwise immediately.
@@ -108,6 +113,23 @@ final class Changes implements AutoCloseable {
 
     @Nullable BsonDocument token() {
         return token;
+    }
+
+    /** Continues at the oldest entry of the oplog, or at the present if that cannot be read. */
+    void skipLostHistory() {
+        close();
+        token = null;
+        try {
+            BsonDocument oldest =
+                    client.getDatabase("local")
+                            .getCollection("oplog.rs", BsonDocument.class)
+                            .find()
+                            .projection(new BsonDocument("ts", new BsonInt32(1)))
+                            .first();
+            startTime = oldest == null ? null : oldest.getTimestamp("ts");
+        } catch (MongoCommandException _) {
+            startTime = null; // The login lacks the right, or the server is a router.
+        }
     }
 
     /** Returns true if {@link #next} can return an event without blocking. */
@@ -181,6 +203,8 @@ final class Changes implements AutoCloseable {
         }
         if (token != null) {
             stream.startAfter(token);
+        } else if (startTime != null) {
+            stream.startAtOperationTime(startTime);
         }
         return (MongoChangeStreamCursor<RawBsonDocument>)
                 stream.fullDocument(SourceSettings.fullDocument(settings))

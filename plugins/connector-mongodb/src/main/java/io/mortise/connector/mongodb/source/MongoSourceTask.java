@@ -10,6 +10,7 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -41,6 +42,7 @@ final class MongoSourceTask implements SourceTask {
     private final Settings settings;
     private final EventMapper mapper;
     private final List<Skipped> skipped = new ArrayList<>();
+    private final List<InputGap> gaps = new ArrayList<>();
     private @Nullable MongoClient client;
     private @Nullable ClientSession session;
     private @Nullable Copy copy;
@@ -106,7 +108,7 @@ final class MongoSourceTask implements SourceTask {
                 if (copied == null && !records.isEmpty() && !stream.ready()) {
                     break;
                 }
-                BsonDocument event = copied == null ? stream.next() : copied;
+                BsonDocument event = copied == null ? nextChange(stream) : copied;
                 if (event == null) {
                     break;
                 }
@@ -129,6 +131,34 @@ final class MongoSourceTask implements SourceTask {
         } catch (MongoException e) {
             throw translated(e);
         }
+    }
+
+    /** Returns the next event, or null if there is none yet or the stream has met a gap. */
+    private @Nullable BsonDocument nextChange(Changes stream) {
+        try {
+            return stream.next();
+        } catch (MongoException e) {
+            if (!Failures.isHistoryLost(e)) {
+                throw e;
+            }
+            gaps.add(
+                    new InputGap(
+                            "MongoDB's oplog no longer reaches back to where this connector"
+                                    + " stopped, so changes are missing. MongoDB reported: "
+                                    + Failures.text(e),
+                            1,
+                            "Make the oplog larger (replSetResizeOplog), then delete the connector and create it again with %s=%s, which copies all documents again"
+                                    .formatted(SourceSettings.STARTUP, SourceSettings.COPY)));
+            stream.skipLostHistory();
+            return null;
+        }
+    }
+
+    @Override
+    public List<InputGap> gaps() {
+        List<InputGap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
     }
 
     @Override
@@ -165,18 +195,6 @@ final class MongoSourceTask implements SourceTask {
     }
 
     private RetriableException translated(MongoException failure) {
-        if (Failures.isHistoryLost(failure)) {
-            throw new RefusedException(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    "MongoDB's oplog no longer reaches back to where this connector stopped, so"
-                            + " changes are missing. Make the oplog larger (replSetResizeOplog),"
-                            + " then delete the connector and create it again with "
-                            + SourceSettings.STARTUP
-                            + "="
-                            + SourceSettings.COPY
-                            + ", which copies all documents again. MongoDB reported: "
-                            + Failures.text(failure));
-        }
         if (Failures.isResumeEventMissing(failure)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
@@ -217,6 +235,7 @@ final class MongoSourceTask implements SourceTask {
         lastReportedToken = null;
         rejection = null;
         skipped.clear();
+        gaps.clear();
     }
 
     @Override

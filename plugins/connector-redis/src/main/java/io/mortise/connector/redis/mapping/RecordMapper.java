@@ -29,12 +29,14 @@ public final class RecordMapper {
     private final KeyPattern pattern;
     private final long length;
     private final long expire;
+    private final boolean keepsMissingFields;
     private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     public RecordMapper(Settings settings) {
         this.type = settings.text(SinkSettings.TYPE);
         this.pattern = SinkSettings.key(settings);
         this.length = settings.has(SinkSettings.LENGTH) ? settings.integer(SinkSettings.LENGTH) : 0;
+        this.keepsMissingFields = settings.text(SinkSettings.MISSING_FIELDS).equals("keep");
         this.expire = settings.integer(SinkSettings.EXPIRE);
     }
 
@@ -78,6 +80,12 @@ public final class RecordMapper {
                                 + unchanged
                                 + "; write hashes, or set REPLICA IDENTITY FULL on the source"
                                 + " table");
+            }
+            if (type.equals(SinkSettings.HASH)
+                    && declared.whole()
+                    && unchanged.isEmpty()
+                    && !keepsMissingFields) {
+                steps.add(new Step(Command.DEL, key));
             }
             add(key, value, declared.removed(), steps);
             if (expire > 0 && !type.equals(SinkSettings.CHANNEL)) {

@@ -18,6 +18,8 @@ public final class SinkSettings {
     static final String LENGTH = "redis.stream.maxlen";
     static final String EXPIRE = "redis.expire.seconds";
 
+    static final String MISSING_FIELDS = "missing.fields";
+
     static final String STREAM = "stream";
     static final String HASH = "hash";
     static final String STRING = "string";
@@ -54,6 +56,14 @@ public final class SinkSettings {
                         .between(0, Long.MAX_VALUE)
                         .orElse("0")
                         .onlyIf(TYPE + "=" + STREAM)
+                        .in(WHERE),
+                Setting.text(
+                                MISSING_FIELDS,
+                                "Whether a hash keeps the fields that a record lacks. auto deletes"
+                                        + " them if the record is a replaced document.")
+                        .oneOf("auto", "keep")
+                        .orElse("auto")
+                        .onlyIf(TYPE + "=" + HASH)
                         .in(WHERE),
                 Setting.integer(
                                 EXPIRE,

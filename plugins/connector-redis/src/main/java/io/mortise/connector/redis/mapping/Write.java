@@ -58,7 +58,7 @@ public record Write(
         }
         Step first = steps.getFirst();
         return new RecordPreview(
-                first.command() == Command.DEL ? "delete" : "write",
+                source.value() == null ? "delete" : "write",
                 new String(first.arguments()[0], UTF_8),
                 commands.toString(),
                 "");

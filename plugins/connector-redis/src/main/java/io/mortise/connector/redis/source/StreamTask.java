@@ -4,10 +4,12 @@ package io.mortise.connector.redis.source;
 
 import static io.mortise.connector.redis.client.RedisClient.bytes;
 import static io.mortise.connector.redis.client.RedisClient.text;
+import static io.mortise.connector.redis.source.StreamPosition.UNKNOWN;
 
 import io.mortise.connector.redis.client.RedisClient;
 import io.mortise.connector.redis.client.ReplyTooLargeException;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -21,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Protocol.Command;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Reads each stream starting after its last committed entry id. In a consumer group, Redis also
@@ -51,7 +55,16 @@ final class StreamTask implements SourceTask {
 
     private Map<String, String> committed = Map.of();
 
-    /** The start positions that have not yet been reported to the broker, by stream. */
+    /** The position after the last record of each stream. In a group, Redis keeps the count. */
+    private final Map<String, StreamPosition> reached = new HashMap<>();
+
+    /** The count of the group in each stream, including the gaps that have been reported. */
+    private final Map<String, Long> groupCounts = new HashMap<>();
+
+    private final List<InputGap> gaps = new ArrayList<>();
+    private final boolean tolerant;
+
+    /** The positions that no record has reported to the broker, by stream. */
     private final Map<String, String> unreportedPositions = new LinkedHashMap<>();
 
     private @Nullable RedisClient client;
@@ -62,6 +75,7 @@ final class StreamTask implements SourceTask {
     StreamTask(TaskContext context) {
         this.context = context;
         this.settings = context.settings();
+        this.tolerant = settings.text("errors.tolerance").equals("all");
         this.group = settings.text(SourceSettings.GROUP);
         this.latest = settings.text(SourceSettings.STARTUP).equals(SourceSettings.LATEST);
     }
@@ -72,6 +86,8 @@ final class StreamTask implements SourceTask {
         client = opened;
         committed = Map.copyOf(positions);
         lastReadIds.clear();
+        groupCounts.clear();
+        gaps.clear();
         unreportedPositions.clear();
         for (String stream : settings.list(SourceSettings.STREAMS)) {
             String last = positions.get(stream);
@@ -79,6 +95,9 @@ final class StreamTask implements SourceTask {
                 last = latest ? lastEntry(opened, stream) : BEGINNING;
                 unreportedPositions.put(stream, last);
             }
+            StreamPosition position = StreamPosition.parse(last);
+            last = position.id();
+            reached.put(stream, group.isEmpty() ? position : new StreamPosition(last, UNKNOWN));
             if (!group.isEmpty()) {
                 join(opened, stream, last);
                 last = BEGINNING;
@@ -120,6 +139,12 @@ final class StreamTask implements SourceTask {
         if (latest && !unreportedPositions.isEmpty()) {
             return List.of(); // positions() is called only after an empty poll
         }
+        if (!group.isEmpty()) {
+            checkGroup(open);
+            if (!gaps.isEmpty()) {
+                return List.of(); // A read would move the group past the gap.
+            }
+        }
         List<?> streams = (List<?>) read(open);
         List<SourceRecord> records = new ArrayList<>();
         for (Object answer : streams == null ? List.of() : streams) {
@@ -147,10 +172,20 @@ final class StreamTask implements SourceTask {
         lastReadIds.keySet().forEach(name -> arguments.add(bytes(name)));
         lastReadIds.values().forEach(id -> arguments.add(bytes(id)));
         try {
-            Object reply =
-                    open.ask(
-                            group.isEmpty() ? Command.XREAD : Command.XREADGROUP,
-                            arguments.toArray(byte[][]::new));
+            // In one round trip, so that hardly any entry is trimmed between the check and the
+            // read.
+            List<String> checked = group.isEmpty() ? List.copyOf(lastReadIds.keySet()) : List.of();
+            for (String stream : checked) {
+                open.send(Command.XINFO, bytes("STREAM"), bytes(stream));
+            }
+            open.send(
+                    group.isEmpty() ? Command.XREAD : Command.XREADGROUP,
+                    arguments.toArray(byte[][]::new));
+            List<Object> answers = open.answers();
+            Object reply = RedisClient.checked(answers.getLast());
+            for (int i = 0; i < checked.size(); i++) {
+                check(checked.get(i), StreamInfo.of(answers.get(i)));
+            }
             count = Math.min(MAX_ENTRIES, count + 1);
             return reply;
         } catch (RetriableException e) {
@@ -161,6 +196,67 @@ final class StreamTask implements SourceTask {
         }
     }
 
+    /** Compares the number of entries that were read with the number that Redis has added. */
+    private void check(String stream, @Nullable StreamInfo info) {
+        StreamPosition position = Objects.requireNonNull(reached.get(stream));
+        long expected = info == null ? UNKNOWN : info.countUpTo(position.id());
+        if (expected == UNKNOWN || expected == position.count()) {
+            return;
+        }
+        if (position.count() != UNKNOWN && expected > position.count()) {
+            gaps.add(
+                    gap(
+                            stream,
+                            expected - position.count(),
+                            "pause the connector, run 'mortise connector positions %s --set %s=%s', and resume it"
+                                    .formatted(context.connector(), stream, position.id())));
+        }
+        var corrected = new StreamPosition(position.id(), expected);
+        reached.put(stream, corrected);
+        unreportedPositions.put(stream, corrected.text(context.featureLevel()));
+    }
+
+    /** Finds the entries that were trimmed before any consumer of the group received them. */
+    private void checkGroup(RedisClient open) throws RetriableException {
+        for (String stream : lastReadIds.keySet()) {
+            // In this order, a read by another consumer between the two is not taken for a gap.
+            open.send(Command.XINFO, bytes("STREAM"), bytes(stream));
+            open.send(Command.XINFO, bytes("GROUPS"), bytes(stream));
+            List<Object> answers = open.answers();
+            StreamInfo info = StreamInfo.of(answers.getFirst());
+            StreamPosition position = StreamInfo.positionOf(group, answers.getLast());
+            if (info != null && position != null && position.count() != UNKNOWN) {
+                long expected = info.countUpTo(position.id());
+                long missing =
+                        expected - Math.max(position.count(), groupCounts.getOrDefault(stream, 0L));
+                if (missing > 0) {
+                    groupCounts.put(stream, expected);
+                    gaps.add(
+                            gap(
+                                    stream,
+                                    missing,
+                                    "run 'XGROUP SETID %s %s %s' in Redis, and restart the connector"
+                                            .formatted(stream, group, position.id())));
+                }
+            }
+        }
+    }
+
+    private static InputGap gap(String stream, long entries, String remedy) {
+        return new InputGap(
+                "%d entries of stream %s were trimmed or deleted before they were read"
+                        .formatted(entries, stream),
+                entries,
+                "To continue without them, " + remedy);
+    }
+
+    @Override
+    public List<InputGap> gaps() {
+        List<InputGap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
+    }
+
     private void add(RedisClient open, String stream, List<?> entry, List<SourceRecord> records)
             throws RetriableException {
         String id = text(entry.getFirst());
@@ -169,10 +265,24 @@ final class StreamTask implements SourceTask {
         }
         String done = committed.get(stream);
         boolean deleted = entry.get(1) == null;
-        if (!group.isEmpty() && (deleted || done != null && compare(id, done) <= 0)) {
-            open.ask(Command.XACK, bytes(stream), bytes(group), bytes(id));
+        boolean stored =
+                done != null && StreamPosition.compare(id, StreamPosition.parse(done).id()) <= 0;
+        if (!group.isEmpty() && (deleted || stored)) {
+            if (!stored) {
+                gaps.add(
+                        gap(
+                                stream,
+                                1,
+                                "run 'XACK %s %s %s' in Redis, and restart the connector"
+                                        .formatted(stream, group, id)));
+            }
+            if (stored || tolerant) {
+                open.ask(Command.XACK, bytes(stream), bytes(group), bytes(id));
+            }
             return;
         }
+        StreamPosition position = Objects.requireNonNull(reached.get(stream)).next(id);
+        reached.put(stream, position);
         unreportedPositions.remove(stream);
         List<Header> headers = new ArrayList<>();
         byte[] value = Entry.value((List<?>) entry.get(1), headers);
@@ -184,20 +294,7 @@ final class StreamTask implements SourceTask {
                         bytes(stream), // as the key, keeps the stream's entries in order
                         value,
                         headers,
-                        new SourcePosition(stream, id)));
-    }
-
-    /** Compares two entry ids by timestamp and then by sequence number. */
-    private static int compare(String id, String other) {
-        String[] parts = id.split("-", 2);
-        String[] others = other.split("-", 2);
-        int times =
-                Long.compareUnsigned(
-                        Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(others[0]));
-        return times != 0
-                ? times
-                : Long.compareUnsigned(
-                        Long.parseUnsignedLong(parts[1]), Long.parseUnsignedLong(others[1]));
+                        new SourcePosition(stream, position.text(context.featureLevel()))));
     }
 
     /** Reports the start positions, so that a restart before the first entry resumes from them. */

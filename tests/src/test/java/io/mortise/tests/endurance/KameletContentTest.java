@@ -70,6 +70,31 @@ class KameletContentTest {
         }
     }
 
+    @Test
+    void onlyTheSelectedFilesAreTaken() throws Exception {
+        Route route = route("ftp_source");
+        try (var broker = new PackagedBroker(directory, List.of(route));
+                var ftp = FileServerSystem.ftp(directory)) {
+            broker.install(HOST);
+            ftp.sinkSettings()
+                    .putAll(Map.of("files.include", "day*.csv*, z", "files.settle.ms", "0"));
+            var source = new Pipeline(broker, route, "selected", ftp, ftp.port());
+            Path folder = ftp.folder.resolve(source.name());
+            for (String name : List.of("day1.csv.part", "day.txt", "a.csv", "day2.csv", "z")) {
+                upload(folder, name, name);
+            }
+
+            assertThat(records(broker, source, 2))
+                    .extracting(it -> it.key())
+                    .containsExactlyInAnyOrder("day2.csv", "z");
+            Files.move(folder.resolve("day1.csv.part"), folder.resolve("day1.csv"));
+            assertThat(records(broker, source, 3))
+                    .extracting(it -> it.key())
+                    .containsExactlyInAnyOrder("day2.csv", "z", "day1.csv");
+            assertThat(ftp.read(source.name())).contains("day.txt", "a.csv");
+        }
+    }
+
     /** {@link KameletExamplesTest} runs this for SFTP. */
     static void assertFilesAreStoredOrRefused(
             PackagedBroker broker, FileServerSystem server, Route route) throws Exception {

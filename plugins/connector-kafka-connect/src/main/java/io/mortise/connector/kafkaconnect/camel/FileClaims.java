@@ -33,8 +33,8 @@ import java.util.regex.Pattern;
  * the next start finds it if the task stops before the deletion.
  *
  * <p>Neither protocol shows whether an upload has ended, and an upload continues into a renamed
- * file. A file is therefore taken only when it has not changed for {@link #SETTLE_NANOS}. If it
- * changes while it is being stored, it is not deleted, and is stored again when it has settled.
+ * file. A file is therefore taken only when it has not changed for a set time. If it changes while
+ * it is being stored, it is not deleted, and is stored again when it has settled.
  */
 final class FileClaims implements Reflection.Methods {
     static final String NAME_HEADER = "CamelFileName";
@@ -48,7 +48,6 @@ final class FileClaims implements Reflection.Methods {
      */
     private static final Pattern UNSAFE = Pattern.compile("[\\\\/*?\\x{FFFD}]");
 
-    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long FOLDER_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Ten times the files of one poll, so that only files that have disappeared are forgotten. */
@@ -60,6 +59,7 @@ final class FileClaims implements Reflection.Methods {
     /** The files that wait to settle, by name, with the most recently listed one last. */
     private final SequencedMap<String, Sighting> sightings = new LinkedHashMap<>();
 
+    private final long settleNanos;
     private final Clock clock;
     private final CompletableFuture<Exception> failure;
     private final RandomGenerator random;
@@ -72,7 +72,12 @@ final class FileClaims implements Reflection.Methods {
 
     private long folderCheckedNanos;
 
-    FileClaims(CompletableFuture<Exception> failure, RandomGenerator random, Clock clock) {
+    FileClaims(
+            CompletableFuture<Exception> failure,
+            RandomGenerator random,
+            Clock clock,
+            long settleNanos) {
+        this.settleNanos = settleNanos;
         this.clock = clock;
         this.random = random;
         this.failure = failure;
@@ -193,7 +198,7 @@ final class FileClaims implements Reflection.Methods {
         if (sightings.size() > MAX_SIGHTINGS) {
             sightings.pollFirstEntry();
         }
-        return now - first.sinceNanos >= SETTLE_NANOS;
+        return now - first.sinceNanos >= settleNanos;
     }
 
     /** Returns true if a file still exists with the size that the poll has listed. */
@@ -294,7 +299,7 @@ final class FileClaims implements Reflection.Methods {
         return false;
     }
 
-    private static String original(String name) {
+    static String original(String name) {
         Matcher claimed = CLAIMED.matcher(name);
         return claimed.matches() ? claimed.group(1) : name;
     }

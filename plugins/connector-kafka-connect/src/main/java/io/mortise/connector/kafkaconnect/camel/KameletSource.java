@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
 import io.mortise.connector.kafkaconnect.task.Failures;
 import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
@@ -55,12 +56,19 @@ final class KameletSource extends KameletConnector implements SourceConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(super.settings());
         settings.add(Setting.text(TOPIC, "the topic that receives the messages").need());
+        if (readsFiles()) {
+            settings.addAll(FileSelection.SETTINGS);
+        }
         return settings;
     }
 
     @Override
     public SourceTask task(TaskContext context) {
         return new Task(context);
+    }
+
+    private boolean readsFiles() {
+        return kamelet.review("endpoint").has("processStrategy");
     }
 
     private record Delivery(SourceRecord record, CompletableFuture<Boolean> stored) {}
@@ -80,16 +88,24 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         }
 
         /** Returns the route's end, and the beans to which consumers report their failures. */
-        Map<String, Object> beans(PluginContext context) {
+        Map<String, Object> beans(PluginContext context, Settings settings) {
             Map<String, Object> beans = new HashMap<>();
             bind(beans, "receiver", "org.apache.camel.Processor", it -> receive(it[0]));
             bind(beans, "exceptionHandler", "org.apache.camel.spi.ExceptionHandler", this::report);
             bind(beans, "exceptionListener", "jakarta.jms.ExceptionListener", this::report);
             bind(beans, "errorHandler", "org.springframework.util.ErrorHandler", this::refuse);
-            Class<?> strategy =
-                    plugin.find("org.apache.camel.component.file.GenericFileProcessStrategy");
-            if (strategy != null) {
-                var claims = new FileClaims(failure, context.random(), context.clock());
+            if (readsFiles()) {
+                String files = "org.apache.camel.component.file.";
+                Class<?> filter = Reflection.type(plugin, files + "GenericFileFilter");
+                beans.put(
+                        "fileSelection", Reflection.implement(filter, new FileSelection(settings)));
+                Class<?> strategy = Reflection.type(plugin, files + "GenericFileProcessStrategy");
+                var claims =
+                        new FileClaims(
+                                failure,
+                                context.random(),
+                                context.clock(),
+                                FileSelection.settleNanos(settings));
                 beans.put("fileClaims", Reflection.implement(strategy, claims));
                 Class<?> polls =
                         Reflection.type(plugin, "org.apache.camel.spi.PollingConsumerPollStrategy");
@@ -188,7 +204,10 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         public void start(Map<String, String> positions) throws Exception {
             receiver = new Receiver(context.settings().text(TOPIC));
             route = new CamelRoute(plugin);
-            route.start(kamelet, context.settings(), receiver.beans(context.plugin()));
+            route.start(
+                    kamelet,
+                    context.settings(),
+                    receiver.beans(context.plugin(), context.settings()));
         }
 
         @Override

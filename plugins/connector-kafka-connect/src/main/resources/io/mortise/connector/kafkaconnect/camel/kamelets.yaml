@@ -169,6 +169,7 @@ camel-sftp:
       stepwise: false
       configuration.directory: *folder
       streamDownload: true
+      filter: '#bean:fileSelection'
       processStrategy: '#bean:fileClaims'
       autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
@@ -208,6 +209,7 @@ camel-ftp:
       stepwise: false
       configuration.directory: *folder
       # Not streamDownload: Camel would learn of a broken transfer only after the record is stored.
+      filter: '#bean:fileSelection'
       processStrategy: '#bean:fileClaims'
       pollStrategy: '#bean:folderCheck'
       autoCreate: false

@@ -15,9 +15,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -181,14 +180,15 @@ final class PublishCommand extends BrokerCommand {
      */
     private void publishLines(ControlClient broker) {
         long count = 0;
-        try (InputStream in = new BufferedInputStream(System.in, 1 << 16)) {
+        try {
+            var lines = new InputLines(System.in);
             ArrayNode waiting = ControlClient.MAPPER.createArrayNode();
             int bytes = 0;
-            for (byte[] line = line(in); line != null; line = line(in)) {
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
                 waiting.add(ofLine(line));
                 bytes += line.length;
                 count++;
-                if (in.available() == 0
+                if (!lines.hasBuffered()
                         || waiting.size() == MAX_AT_ONCE
                         || bytes > MAX_BYTES_AT_ONCE) {
                     broker.send("POST", "/messages", waiting);
@@ -199,26 +199,15 @@ final class PublishCommand extends BrokerCommand {
             if (!waiting.isEmpty()) {
                 broker.send("POST", "/messages", waiting);
             }
+        } catch (CharacterCodingException malformed) {
+            throw CommandFailure.misused(
+                    "standard input is not UTF-8 text after line "
+                            + count
+                            + ": convert it, or publish bytes with --file");
         } catch (IOException failed) {
             throw CommandFailure.misused("cannot read standard input: " + failed.getMessage());
         }
         out().println(count == 1 ? "1 message is published" : count + " messages are published");
-    }
-
-    /** Reads a line without its terminator. Returns null at the end of the input. */
-    private static byte @Nullable [] line(InputStream in) throws IOException {
-        var line = new java.io.ByteArrayOutputStream();
-        int next = in.read();
-        if (next < 0) {
-            return null;
-        }
-        while (next >= 0 && next != '\n') {
-            line.write(next);
-            next = in.read();
-        }
-        byte[] bytes = line.toByteArray();
-        boolean carriage = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
-        return carriage ? java.util.Arrays.copyOf(bytes, bytes.length - 1) : bytes;
     }
 
     private ObjectNode ofLine(byte[] line) {

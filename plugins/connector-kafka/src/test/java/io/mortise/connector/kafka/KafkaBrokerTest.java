@@ -74,7 +74,9 @@ class KafkaBrokerTest {
                 broker.produce("orders", "2", null);
                 assertThat(read(other, "copy.orders", 2)).containsExactly("1=tea", "2=null");
                 assertThat(broker.read("back.copy.orders", 2).getFirst().headers())
-                        .containsExactlyElementsOf(first.headers());
+                        .startsWith(first.headers().toArray())
+                        .extracting(it -> it.key())
+                        .containsExactly("h", "h", "mortise-bridge", "mortise-bridge");
             }
             other.produce("copy.orders", "3", "milk");
             try (var broker = ConnectorBroker.start(near, PLUGIN)) {

@@ -18,7 +18,7 @@
     <description>RabbitMQ: sink and source.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson com.rabbitmq.client</mortise.architecture.libraries>
+        <mortise.architecture.libraries>com.fasterxml.jackson com.rabbitmq.client io.mortise.mapping</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

@@ -18,7 +18,7 @@
     <description>Another Kafka cluster: sink and source.</description>
 
     <properties>
-        <mortise.architecture.libraries>org.apache.kafka</mortise.architecture.libraries>
+        <mortise.architecture.libraries>org.apache.kafka io.mortise.mapping</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

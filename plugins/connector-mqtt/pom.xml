@@ -18,7 +18,7 @@
     <description>Another MQTT broker: sink and source.</description>
 
     <properties>
-        <mortise.architecture.libraries>org.eclipse.paho</mortise.architecture.libraries>
+        <mortise.architecture.libraries>org.eclipse.paho io.mortise.mapping</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

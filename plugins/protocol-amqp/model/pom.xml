@@ -19,7 +19,7 @@
 
     <properties>
         <mortise.architecture.package>io.mortise.protocol.amqp</mortise.architecture.package>
-        <mortise.architecture.libraries>io.netty</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.netty io.mortise.mapping</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

@@ -5,6 +5,7 @@ package io.mortise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.jupiter.api.Test;
@@ -13,14 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 
 class InputLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileOfWindowsGivesItsLinesInUtf8(String charset) throws Exception {
+    void aFileOfWindowsGivesItsLinesInUtf8(Charset encoding) throws Exception {
         var lines =
                 new InputLines(
-                        new ByteArrayInputStream("\ufeff21 °C\r\n\r\na\rb".getBytes(charset)));
+                        new ByteArrayInputStream("\ufeff21 °C\r\n\r\na\rb".getBytes(encoding)));
 
         assertThat(lines.next()).asString(UTF_8).isEqualTo("21 °C");
         assertThat(lines.hasBuffered()).isTrue();
@@ -31,7 +33,7 @@ class InputLinesTest {
 
     @Test
     void otherEncodingsAreRefused() throws Exception {
-        var lines = new InputLines(new ByteArrayInputStream("21 °C\n".getBytes("windows-1252")));
+        var lines = new InputLines(new ByteArrayInputStream("21 °C\n".getBytes(ISO_8859_1)));
 
         assertThatThrownBy(lines::next).isInstanceOf(CharacterCodingException.class);
     }

@@ -201,9 +201,7 @@ final class PublishCommand extends BrokerCommand {
             }
         } catch (CharacterCodingException malformed) {
             throw CommandFailure.misused(
-                    "standard input is not UTF-8 text after line "
-                            + count
-                            + ": convert it, or publish bytes with --file");
+                    "standard input is not UTF-8 text: convert it, or publish bytes with --file");
         } catch (IOException failed) {
             throw CommandFailure.misused("cannot read standard input: " + failed.getMessage());
         }

@@ -108,6 +108,7 @@ class SideBySideTest {
                 users: [{name: ann, password: secret}, {name: far, password: secret}]
                 rules:
                   - {principal: 'User:ann', resource: all, pattern: '*'}
+                  - {principal: 'User:ann', resource: cluster, pattern: management}
                   - {principal: 'User:far', resource: all, pattern: '*', host: 198.51.100.0/24}
                 """);
         var conf = new ConfigDirectory(folder);

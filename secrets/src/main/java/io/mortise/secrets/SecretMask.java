@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.secrets;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds and masks the passwords and tokens inside URLs and connection strings. References stay
@@ -15,6 +18,8 @@ public final class SecretMask {
     /** The text that is shown instead of a secret. */
     public static final String HIDDEN = "***";
 
+    private static final String REFERENCE = "\\$\\{[^{}]*+}";
+
     /** The names of secrets wherever they occur, also as the end of a longer name. */
     private static final String PASSWORD = "password|passwd|passphrase|pwd|secret";
 
@@ -22,19 +27,42 @@ public final class SecretMask {
      * The names of secrets only as parameters, because elsewhere they can be columns of a query.
      */
     private static final String PARAMETER =
-            "(?:^|[?&;])(?:[\\w.-]*(?:token|(?:api|access|account|private|secret)[-_.]?key|signature|credentials?)|key|sig|auth|pass)";
+            "(?:^|[?&;])(?:[\\w.-]*(?:token|(?:api|access|account|private|secret)[-_.]?key|signature|credentials?)|key|sig|auth|pass|code)";
 
     /** Each alternative has one group, which is the secret. */
     private static final Pattern SECRET =
             Pattern.compile(
                     String.join(
                             "|",
-                            "://(?:\\$\\{[^{}]*+}|[^/@:\\s])*+:([^/\\s]+)@",
+                            "://(?:%s|[^/@:\\s])*+:([^/\\s]+)@".formatted(REFERENCE),
                             "(?<=http|https)://([^/@:?\\s]++)@",
                             "jdbc:oracle:\\w+:[^/@:\\s]++/(\\S+)@",
                             "(?:%s|%s)=(?:\"([^\"]*+)\"|'([^']*+)'|\\{((?:[^}]|}})*+)}|([^&;\\s]++))"
                                     .formatted(PASSWORD, PARAMETER)),
                     Pattern.CASE_INSENSITIVE);
+
+    /** Matches a URL of the web. The group is its path and query. */
+    private static final Pattern WEB_URL =
+            Pattern.compile(
+                    "(?:https?|wss?)://(?:%1$s|[^/?\\s\"'])*+((?:%1$s|[^\\s\"',;<>()])*+)"
+                            .formatted(REFERENCE),
+                    Pattern.CASE_INSENSITIVE);
+
+    /** Matches a segment of a path, or the name or value of a parameter. */
+    private static final Pattern SEGMENT =
+            Pattern.compile("(?:%s|[^/?&=#])++".formatted(REFERENCE));
+
+    private static final Pattern PERCENT_ESCAPE_OR_REFERENCE =
+            Pattern.compile("%\\p{XDigit}{2}|" + REFERENCE);
+
+    /** Shorter runs of letters and digits are too short for a secret. */
+    private static final Pattern LONG_RUN = Pattern.compile("\\p{Alnum}{6,}+");
+
+    /**
+     * Matches what people write, such as {@code orders}, {@code sendMessage} or {@code resnet50}.
+     */
+    private static final Pattern WORDS =
+            Pattern.compile("[A-Z]?[a-z]{1,19}+(?:[A-Z][a-z]{1,19}+){0,3}+\\d{0,3}|[A-Z]{1,12}");
 
     private SecretMask() {}
 
@@ -55,7 +83,39 @@ public final class SecretMask {
         return masked.toString();
     }
 
+    /** Returns the secrets in the order of the text. They do not overlap. */
     private static List<Span> spans(String text) {
+        List<Span> merged = new ArrayList<>();
+        Stream.concat(namedSecrets(text), tokens(text))
+                .sorted(Comparator.comparingInt(Span::start))
+                .forEachOrdered(
+                        next -> {
+                            if (merged.isEmpty() || merged.getLast().end <= next.start) {
+                                merged.add(next);
+                            } else if (merged.getLast().end < next.end) {
+                                merged.add(new Span(merged.removeLast().start, next.end));
+                            }
+                        });
+        return merged;
+    }
+
+    /** Finds the tokens of webhooks, which have no name, by their not being words. */
+    private static Stream<Span> tokens(String text) {
+        return WEB_URL.matcher(text)
+                .results()
+                .flatMap(url -> SEGMENT.matcher(text).region(url.start(1), url.end(1)).results())
+                .filter(it -> isToken(it.group()))
+                .map(it -> new Span(it.start(), it.end()));
+    }
+
+    private static boolean isToken(String segment) {
+        return segment.equals(HIDDEN)
+                || LONG_RUN.matcher(PERCENT_ESCAPE_OR_REFERENCE.matcher(segment).replaceAll(" "))
+                        .results()
+                        .anyMatch(it -> !WORDS.matcher(it.group()).matches());
+    }
+
+    private static Stream<Span> namedSecrets(String text) {
         return SECRET.matcher(text)
                 .results()
                 .map(SecretMask::span)
@@ -63,8 +123,7 @@ public final class SecretMask {
                         it ->
                                 it.start < it.end
                                         && !SecretSyntax.isReference(
-                                                text.substring(it.start, it.end)))
-                .toList();
+                                                text.substring(it.start, it.end)));
     }
 
     private static Span span(MatchResult match) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
+
 final class SecretMaskTest {
     @ParameterizedTest
     @ValueSource(
@@ -30,6 +32,27 @@ final class SecretMaskTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "T024BE7LD",
+                "3k9xq2p",
+                "bot123456:AAH-dqTcv_CH1vGWJxf",
+                "0b6f2c1e-77aa-4e0b-9d3c-5a1f0e9b7c42",
+                "xoxbQkzmWpLrTvNsYhGdFcJa"
+            })
+    void masksATokenInAPathOrQuery(String token) {
+        for (String url :
+                List.of(
+                        "https://host/hooks/%s",
+                        "POST wss://${env:HOST}/%s/sendMessage failed",
+                        "http://host?id=%1$s&token=%1$s")) {
+            assertThat(SecretMask.mask(url.formatted(token))).isEqualTo(url.formatted("***"));
+            assertThat(SecretMask.secretsIn(url.formatted(token))).containsOnly(token);
+            assertThat(SecretMask.secretsIn(url.formatted("***"))).containsOnly("***");
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"a@b", "a:b", "a%2Fb"})
     void masksAWholePasswordWithSeparators(String password) {
         assertThat(SecretMask.mask("tcp://u:" + password + "@host")).isEqualTo("tcp://u:***@host");
@@ -39,6 +62,8 @@ final class SecretMaskTest {
     @ValueSource(
             strings = {
                 "http://host:8080/users/a@b",
+                "http://a1b2c3d4e5.example/v2/models/resnet50/infer?db=shop%2Forders",
+                "https://host/hooks/${file:hooks/T024BE7LD}",
                 "sftp://shop@host",
                 "amqp://${env:USER}:${file:pin}@host",
                 "jdbc:postgresql://db/shop?password=${file:db.properties:password}&ssl=true",

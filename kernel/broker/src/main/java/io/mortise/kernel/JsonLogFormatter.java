@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 
+import io.mortise.secrets.SecretMask;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,7 +22,8 @@ import java.util.logging.LogRecord;
 /**
  * Formats each log record as one line of JSON with the fields {@code time}, {@code level}, {@code
  * logger}, {@code thread}, {@code message} and, if there is an exception, {@code stack}. The output
- * is ASCII, so it is valid JSON in any encoding of the handler. Thread-safe.
+ * is ASCII, so it is valid JSON in any encoding of the handler. Secrets in URLs are masked.
+ * Thread-safe.
  */
 public final class JsonLogFormatter extends Formatter {
     private static final JsonFactory JSON =
@@ -38,11 +41,11 @@ public final class JsonLogFormatter extends Formatter {
             json.writeStringField("level", level(event.getLevel()));
             json.writeStringField("logger", event.getLoggerName());
             json.writeStringField("thread", thread(event));
-            json.writeStringField("message", formatMessage(event));
+            json.writeStringField("message", SecretMask.mask(String.valueOf(formatMessage(event))));
             if (event.getThrown() != null) {
                 var stack = new StringWriter();
                 event.getThrown().printStackTrace(new PrintWriter(stack));
-                json.writeStringField("stack", stack.toString().stripTrailing());
+                json.writeStringField("stack", SecretMask.mask(stack.toString().stripTrailing()));
             }
             json.writeEndObject();
         } catch (IOException impossible) {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel;
 
+import io.mortise.secrets.SecretMask;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.ZoneId;
@@ -13,7 +15,7 @@ import java.util.logging.LogRecord;
 /**
  * Formats log records like {@link java.util.logging.SimpleFormatter}, with the same format setting,
  * but prevents forged log lines: line breaks, other control characters and bidirectional formatting
- * characters are written as Java escape sequences. Thread-safe.
+ * characters are written as Java escape sequences. Secrets in URLs are masked. Thread-safe.
  */
 public final class TextLogFormatter extends Formatter {
     private static final String SETTING = "java.util.logging.SimpleFormatter.format";
@@ -48,7 +50,7 @@ public final class TextLogFormatter extends Formatter {
             source,
             logger,
             event.getLevel().getLocalizedName(),
-            escaped(String.valueOf(formatMessage(event))),
+            escaped(SecretMask.mask(String.valueOf(formatMessage(event)))),
             event.getThrown() == null ? "" : System.lineSeparator() + stack(event.getThrown())
         };
         try {
@@ -68,7 +70,7 @@ public final class TextLogFormatter extends Formatter {
                      */
                     @Override
                     public void println(Object line) {
-                        println(escaped(String.valueOf(line)));
+                        println(escaped(SecretMask.mask(String.valueOf(line))));
                     }
                 });
         return text.toString();

@@ -32,6 +32,16 @@ final class LogFormattersTest {
     }
 
     @Test
+    void secretsInUrlsAreMasked() {
+        var event = new LogRecord(Level.WARNING, "cannot reach https://shop:hunter2@host");
+        event.setThrown(new IOException("POST https://host/hooks/T024BE7LD failed"));
+
+        assertThat(new JsonLogFormatter().format(event) + new TextLogFormatter().format(event))
+                .contains("shop:***@host", "/hooks/*** failed")
+                .doesNotContain("hunter2", "T024BE7LD");
+    }
+
+    @Test
     void jsonIsOneLineOfAsciiThatSaysTheSame() throws IOException {
         String line = new JsonLogFormatter().format(event());
 

@@ -32,7 +32,7 @@ import java.util.Set;
  *
  * <p>Each namespace is kept by a process that ends with the JVM.
  */
-final class ClusterNetwork implements AutoCloseable {
+public final class ClusterNetwork implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
@@ -78,7 +78,7 @@ final class ClusterNetwork implements AutoCloseable {
     }
 
     private void create() throws IOException, InterruptedException {
-        hold(OUTSIDE, firstNamespace());
+        hold(OUTSIDE, newNamespace());
         run(OUTSIDE, "ip", "link add hub up type bridge");
         for (int id = 0; id < size; id++) {
             hold(id, words(launcher(OUTSIDE), "unshare", "--net"));
@@ -101,8 +101,8 @@ final class ClusterNetwork implements AutoCloseable {
         }
     }
 
-    /** Returns the command that creates the bridge's namespace. */
-    private static List<String> firstNamespace() throws IOException, InterruptedException {
+    /** Returns the words that run a program in a new namespace, whose loopback is down. */
+    public static List<String> newNamespace() throws IOException, InterruptedException {
         if (ROOT) {
             return words(List.of(), "unshare", "--net");
         }

@@ -5,6 +5,7 @@ package io.mortise.kernel.remote;
 
 import io.mortise.kernel.runtime.CallFailures;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.secrets.SecretMask;
 import io.mortise.spi.Registration;
 import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.plugin.Metrics;
@@ -213,7 +214,7 @@ public final class MonitoredStore implements ObjectStore {
                     || (verb == Verb.GET && e instanceof NoSuchFileException)) {
                 throw e;
             }
-            String reason = PlainFailure.text(e).lines().findFirst().orElse("");
+            String reason = SecretMask.mask(PlainFailure.text(e)).lines().findFirst().orElse("");
             failed(verb, reason, startNanos);
             throw new StoreUnavailableException(reason, e);
         }

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 
+import io.mortise.secrets.SecretMask;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URLEncoder;
@@ -25,6 +27,10 @@ public final class Redaction {
      * Secrets shorter than this match only as whole words, because they may occur in other words.
      */
     private static final int UNMISTAKABLE = 8;
+
+    /** Matches the login of a quoted HTTP request, in which a password is encoded with its user. */
+    private static final Pattern BASIC_LOGIN =
+            Pattern.compile("(?i)(authorization\\W{1,8}Basic +)[a-z0-9+/]+=*");
 
     /** A redaction that has no secrets. */
     public static final Redaction NONE = new Redaction(Map.of());
@@ -97,6 +103,6 @@ public final class Redaction {
         for (Secret secret : secrets) {
             redacted = secret.pattern.matcher(redacted).replaceAll(secret.shown);
         }
-        return redacted;
+        return BASIC_LOGIN.matcher(redacted).replaceAll("$1" + SecretMask.HIDDEN);
     }
 }

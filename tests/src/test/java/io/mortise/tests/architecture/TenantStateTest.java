@@ -43,6 +43,7 @@ final class TenantStateTest {
                             "ClientQuotas",
                             "CopyMarks",
                             "DurableTopology",
+                            "FormerTaps",
                             "GroupConfigs",
                             "Limits",
                             "Membership",

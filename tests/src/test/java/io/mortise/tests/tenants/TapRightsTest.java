@@ -261,7 +261,6 @@ class TapRightsTest extends TenantFixture {
                         .doesNotContain("to the exchange", "to the stream", "to amq.direct");
                 assertThat(drain(reader, "own"))
                         .containsExactlyInAnyOrder("by an ordinary binding", "to the queue itself");
-                // The binding identifies the denied messages, so it cannot be removed.
                 assertThatThrownBy(
                                 () ->
                                         reader.createChannel()
@@ -308,6 +307,44 @@ class TapRightsTest extends TenantFixture {
                 assertThat(drain(reader, "own")).isEmpty();
             }
             assertThat(drain(owner, "own")).containsExactly("secret");
+        }
+    }
+
+    @Test
+    void aRemovedTapReleasesNeitherItsMessagesNorTheirDeadLetters() throws Exception {
+        try (Connection owner = tenant("pier").amqp(broker)) {
+            Channel channel = declareSources(owner);
+            Map<String, Object> relay =
+                    Map.of(
+                            "x-message-ttl", 0,
+                            "x-dead-letter-exchange", "",
+                            "x-dead-letter-routing-key", "own");
+            channel.queueDeclare("own-relay", true, false, false, relay);
+            channel.queueBind("own", "hr", "party");
+            for (String key : TAPS.keySet()) {
+                bind(owner, key);
+                channel.queueBind("own-relay", "amq.topic", key);
+            }
+            publishToSources(channel);
+            Await.until("the dead letters", () -> count(channel, "own") == 2L * TAPS.size());
+            for (String key : TAPS.keySet()) {
+                channel.queueUnbind("own", "amq.topic", key);
+            }
+            channel.queueDelete("own-relay");
+            publish(channel, "hr", "party", "by an ordinary binding");
+            publish(channel, "", "own", "to the queue itself");
+
+            try (Connection reader = subscriber("pier").amqp(broker)) {
+                assertThat(drain(reader, "own"))
+                        .containsExactlyInAnyOrder("by an ordinary binding", "to the queue itself");
+            }
+        }
+        command(0, "plugin stop protocol-amqp");
+        command(0, "plugin start protocol-amqp");
+        try (Connection reader = new Account("bob@pier", "pier").amqp(broker)) {
+            assertThat(drain(reader, "own")).isEmpty();
+            command(0, "user role bob@pier operator --tenant pier");
+            assertThat(drain(reader, "own")).hasSize(2 * TAPS.size()).containsAll(TAPS.values());
         }
     }
 

@@ -98,7 +98,7 @@ final class RouteCheck {
         }
         StoredMessage stored = routed.stored();
         return stored != null
-                        && (host.table().hasTaps()
+                        && (host.mayHoldTapped()
                                 || wasParked(routed.letter())
                                 || !routed.letter().tappedQueues().isEmpty())
                         && (targets.chosen()

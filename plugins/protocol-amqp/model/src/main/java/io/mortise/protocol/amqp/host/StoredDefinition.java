@@ -28,7 +28,8 @@ import java.util.TreeMap;
  * the policy, and {@code topic-permission/<tenant>/<user and exchange>} with the expressions.
  * Structured values are field tables in base64. The messages of recent-history exchanges are
  * transient definitions named {@code recent/<tenant>/<number>/<exchange>}. The {@link CopyMarks}
- * are named {@code copies/<tenant>/<topic>}.
+ * are named {@code copies/<tenant>/<topic>}, and the {@link FormerTaps} {@code
+ * tapped/<tenant>/<topic>/<queue>}.
  */
 final class StoredDefinition {
     private static final String EXCHANGE = "exchange/";
@@ -38,6 +39,7 @@ final class StoredDefinition {
     private static final String OPERATOR_POLICY = "operator-policy/";
     private static final String TOPIC_PERMISSION = "topic-permission/";
     private static final String COPY_MARK = "copies/";
+    private static final String FORMER_TAP = "tapped/";
     private static final String AUTHOR = "author";
     private static final String KEY_RESTRICTED = "key-restricted";
 
@@ -56,6 +58,9 @@ final class StoredDefinition {
 
         /** Receives the mark of a topic, or null if it was removed. */
         default void copyMark(TenantId tenant, String topic, @Nullable String mark) {}
+
+        /** Receives an entry of the {@link FormerTaps}. */
+        default void formerTap(TenantId tenant, String entry, boolean present) {}
 
         /** Receives a policy, which is null if it was deleted. */
         void policy(TenantId tenant, Policies.Kind kind, String name, @Nullable Policy it);
@@ -99,6 +104,10 @@ final class StoredDefinition {
 
     static String nameOfCopyMark(TenantId tenant, String topic) {
         return COPY_MARK + tenant.name() + "/" + topic;
+    }
+
+    static String nameOfFormerTap(TenantId tenant, String entry) {
+        return FORMER_TAP + tenant.name() + "/" + entry;
     }
 
     /** Encodes a policy. Equal policies have the same text. */
@@ -153,6 +162,8 @@ final class StoredDefinition {
             reader.policy(tenant, kind, rest, text == null ? null : policy(rest, read(text)));
         } else if (name.startsWith(COPY_MARK)) {
             reader.copyMark(tenant, rest, text);
+        } else if (name.startsWith(FORMER_TAP)) {
+            reader.formerTap(tenant, rest, text != null);
         } else if (name.startsWith(TOPIC_PERMISSION)) {
             FieldTable whose = read(rest);
             String user = string(whose, "user");

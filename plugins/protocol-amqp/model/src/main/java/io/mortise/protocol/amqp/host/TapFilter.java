@@ -3,12 +3,15 @@
 package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Addresses.Origin;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.ExchangeType;
+import io.mortise.protocol.amqp.routing.Route;
 import io.mortise.spi.broker.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tests the borrowed messages of one queue against the rights to its {@linkplain Binding#isTap
@@ -54,7 +58,7 @@ final class TapFilter implements Predicate<StoredMessage> {
 
     @Override
     public boolean test(StoredMessage message) {
-        return (!virtualHost.table().hasTaps() || allowsAddress(message)) && allowsHistory(message);
+        return (!virtualHost.mayHoldTapped() || allowsAddress(message)) && allowsHistory(message);
     }
 
     private boolean allowsAddress(StoredMessage message) {
@@ -63,24 +67,26 @@ final class TapFilter implements Predicate<StoredMessage> {
             tableVersion = version;
             tappedTopics = tapsOf(queue).stream().map(TapRights::topicOf).toList();
         }
-        if (tappedTopics.isEmpty()) {
+        FormerTaps former = virtualHost.formerTaps();
+        if (tappedTopics.isEmpty() && former.isEmpty()) {
             return true;
         }
         String address = message.address().toString();
+        String topic = Addresses.topicOfShared(address);
         Origin owner =
-                tappedTopics.contains(Addresses.topicOfShared(address))
+                tappedTopics.contains(topic) || former.contains(queue, topic)
                         ? TapRights.ownerOf(virtualHost, address)
                         : null;
-        return owner == null || mayRead.test(owner, address) || arrivesWithoutTap(owner);
+        return owner == null
+                || mayRead.test(owner, address)
+                || route(owner).byFilter().contains(queue);
     }
 
-    /** Returns true for the queue's own address, and for those of its ordinary bindings. */
-    private boolean arrivesWithoutTap(Origin owner) {
+    /** Returns where a message goes without taps: to its own queue, or by ordinary bindings. */
+    private Route route(Origin owner) {
         return virtualHost
                 .table()
-                .route(owner.exchange(), owner.routingKey(), List.of(), BasicProperties.NONE)
-                .byFilter()
-                .contains(queue);
+                .route(owner.exchange(), owner.routingKey(), List.of(), BasicProperties.NONE);
     }
 
     /**
@@ -94,10 +100,40 @@ final class TapFilter implements Predicate<StoredMessage> {
         DeadLetter letter = DeadLetter.read(mapping, message);
         return letter == null
                 || (letter.tappedQueues().stream().allMatch(this::mayReadQueue)
+                        && (virtualHost.formerTaps().isEmpty()
+                                || letter.arrivals().stream().allMatch(this::allowsArrival))
                         && (!virtualHost.table().hasTaps()
                                 || letter.formerQueues().stream()
                                         .flatMap(it -> tapsOf(it).stream())
                                         .allMatch(mayTap)));
+    }
+
+    /** Tests the way from an exchange into a queue that may have tapped it. */
+    private boolean allowsArrival(DeadLetter.Arrival arrival) {
+        Origin origin = arrival.origin();
+        // The exchange may have been deleted, so both topics that it can have had are tested.
+        return Stream.of(true, false)
+                .map(
+                        it ->
+                                new Exchange(
+                                        origin.exchange(),
+                                        ExchangeType.TOPIC,
+                                        it,
+                                        false,
+                                        false,
+                                        FieldTable.EMPTY))
+                .flatMap(it -> Stream.ofNullable(Addresses.of(it, origin.routingKey())))
+                .allMatch(it -> allowsArrival(arrival.queue(), it.toString()));
+    }
+
+    private boolean allowsArrival(String formerQueue, String address) {
+        Origin owner =
+                virtualHost.formerTaps().contains(formerQueue, Addresses.topicOfShared(address))
+                        ? TapRights.ownerOf(virtualHost, address)
+                        : null;
+        return owner == null
+                || mayRead.test(owner, address)
+                || route(owner).queues().contains(formerQueue);
     }
 
     private boolean mayReadQueue(String name) {

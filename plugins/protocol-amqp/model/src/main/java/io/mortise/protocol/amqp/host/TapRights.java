@@ -31,8 +31,8 @@ import java.util.function.Predicate;
  * <p>A binding does not record its author, and may be older than the rules or than this check. So
  * the right is required both to create a tap and to receive its messages.
  *
- * <p>Not thread-safe. Without taps and denied queues, testing a message that is no dead letter only
- * reads counters and looks for one header.
+ * <p>Not thread-safe. Without present or former taps and denied queues, testing a message that is
+ * no dead letter only reads counters and looks for one header.
  */
 public final class TapRights {
     private final Security security;

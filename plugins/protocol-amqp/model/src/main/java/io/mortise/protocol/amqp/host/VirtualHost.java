@@ -78,6 +78,7 @@ public final class VirtualHost {
     private final RoutingTable table = new RoutingTable(this::knowsAllBindings);
     private final BoundFilters filters;
     private final CopyMarks copyMarks;
+    private final FormerTaps formerTaps;
     private final TransientTopology transients;
     private final DurableTopology durables;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
@@ -107,6 +108,7 @@ public final class VirtualHost {
         Topics topics = context.broker().topics();
         Definitions definitions = context.definitions();
         this.copyMarks = copyMarks;
+        this.formerTaps = new FormerTaps(tenant, definitions, context.broker()::featureLevel);
         this.filters =
                 new BoundFilters(tenant, topics, table, copyMarks, context.broker()::featureLevel);
         this.transients = new TransientTopology(tenant, table, context);
@@ -134,6 +136,15 @@ public final class VirtualHost {
     /** Returns the routing table with the current exchanges and bindings. */
     public RoutingTable table() {
         return table;
+    }
+
+    FormerTaps formerTaps() {
+        return formerTaps;
+    }
+
+    /** Returns true if a queue may hold a message that a tap has selected, or its dead letter. */
+    boolean mayHoldTapped() {
+        return table.hasTaps() || !formerTaps.isEmpty();
     }
 
     /** Returns the messages that recent-history exchanges keep. */
@@ -590,7 +601,21 @@ public final class VirtualHost {
                 () ->
                         isForOtherNode(binding)
                                 ? CompletableFuture.failedFuture(notLedHere(binding.destination()))
-                                : cleanUp(table.unbindInAnyOrder(binding), executor));
+                                : remove(binding, executor));
+    }
+
+    /** A tap is recorded first, so that its messages are protected at every moment. */
+    private CompletionStage<Void> remove(Binding binding, Executor executor) {
+        boolean isTap =
+                binding.isTap()
+                        && table.bindingsTo(binding.destination()).stream()
+                                .anyMatch(it -> it.routingKey().equals(binding.routingKey()));
+        return isTap
+                ? formerTaps
+                        .add(binding)
+                        .thenComposeAsync(
+                                _ -> cleanUp(table.unbindInAnyOrder(binding), executor), executor)
+                : cleanUp(table.unbindInAnyOrder(binding), executor);
     }
 
     /** Returns true if the source and destination, and therefore the binding, are durable. */
@@ -618,6 +643,9 @@ public final class VirtualHost {
             }
         }
         for (Binding binding : removed.bindings()) {
+            if (binding.isTap()) {
+                ends.add(formerTaps.add(binding)); // Its queue may have been deleted.
+            }
             ends.add(durables.deleteDefinition(binding));
             DeclaredQueue queue = binding.toQueue() ? declared.get(binding.destination()) : null;
             ends.add(filters.remove(binding, removed, queue, executor));

@@ -340,14 +340,15 @@ public final class VirtualHosts implements AutoCloseable {
 
     /**
      * Removes the state that outlasts a virtual host's queues and exchanges: the bindings between
-     * predeclared exchanges, the topic permissions, and the marks of deleted topics. Blocks until
-     * the removal is committed.
+     * predeclared exchanges, the topic permissions, the former taps, and the marks of deleted
+     * topics. Blocks until the removal is committed.
      */
     public void removeRemainingState(TenantId tenant) {
         VirtualHost host = of(tenant);
         for (Binding binding : host.table().bindings()) {
             host.unbind(binding, Runnable::run).toCompletableFuture().join();
         }
+        host.formerTaps().clear();
         copyMarks.remove(key -> key.tenant().equals(tenant) && isDeleted(key));
         TopicPermissions permissions = host.topicPermissions();
         for (TopicPermission it : permissions.all()) {
@@ -441,6 +442,11 @@ public final class VirtualHosts implements AutoCloseable {
         @Override
         public void copyMark(TenantId tenant, String topic, @Nullable String mark) {
             copyMarks.defined(new CopyMarks.Key(tenant, topic), mark);
+        }
+
+        @Override
+        public void formerTap(TenantId tenant, String entry, boolean present) {
+            of(tenant).formerTaps().defined(entry, present);
         }
 
         @Override

@@ -90,6 +90,14 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
         return Deaths.exchanges(properties.headers());
     }
 
+    /** The exchange and routing key with which a message has entered a queue. */
+    public record Arrival(String queue, Addresses.Origin origin) {}
+
+    /** Returns how the message entered its former queues, except by the default exchange. */
+    public List<Arrival> arrivals() {
+        return Deaths.arrivals(properties.headers());
+    }
+
     /** Returns the queues in which the message has died. */
     public List<String> formerQueues() {
         return Deaths.queues(properties.headers());

@@ -158,6 +158,21 @@ public final class Deaths {
         return addressees;
     }
 
+    static List<DeadLetter.Arrival> arrivals(FieldTable headers) {
+        List<DeadLetter.Arrival> arrivals = new ArrayList<>();
+        for (FieldTable death : all(headers)) {
+            String queue = text(death, "queue");
+            String exchange = text(death, "exchange");
+            List<String> keys = RoutingKeys.texts(death, "routing-keys");
+            if (queue != null && exchange != null && !exchange.isEmpty() && !keys.isEmpty()) {
+                arrivals.add(
+                        new DeadLetter.Arrival(
+                                queue, new Addresses.Origin(exchange, keys.getFirst())));
+            }
+        }
+        return arrivals;
+    }
+
     /** Returns the names of the queues in which a message has died. */
     public static List<String> queues(FieldTable headers) {
         return all(headers).stream()

@@ -9,6 +9,7 @@ import io.mortise.manifest.client.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -17,7 +18,6 @@ import java.util.stream.Collectors;
  */
 final class Omissions {
     private static final int MAX_NAMED_TENANTS = 10;
-    private static final String PROTOCOL_SETTINGS = "permissions and limits of protocols";
 
     private final TenantApi api;
     private final List<String> warnings = new ArrayList<>();
@@ -34,12 +34,17 @@ final class Omissions {
      */
     static Omissions of(TenantApi api, boolean tenantChosen, String prefix) {
         var omissions = new Omissions(api);
-        omissions.check("bans", omissions::findBans);
-        omissions.check(PROTOCOL_SETTINGS, () -> omissions.findTenantSettings(prefix));
+        omissions.check(
+                "bans, permissions and limits",
+                () -> omissions.findTenantSettings(prefix),
+                omissions::addRestriction);
         if (!prefix.isEmpty()) {
-            omissions.check("denials outside the prefix", () -> omissions.findDenials(prefix));
+            omissions.check(
+                    "denials outside the prefix",
+                    () -> omissions.findDenials(prefix),
+                    omissions::add);
         } else if (!tenantChosen) {
-            omissions.check("other tenants", omissions::findOtherTenants);
+            omissions.check("other tenants", omissions::findOtherTenants, omissions::add);
         }
         return omissions;
     }
@@ -49,7 +54,9 @@ final class Omissions {
         return List.copyOf(warnings);
     }
 
-    /** Returns the restrictions that are known to exist, and that no manifest can declare. */
+    /**
+     * Returns the restrictions that exist or cannot be ruled out, and that no manifest can declare.
+     */
     List<String> restrictions() {
         return List.copyOf(restrictions);
     }
@@ -59,29 +66,21 @@ final class Omissions {
         add(subject);
     }
 
-    /** A refusal does not fail the export, which needs none of these requests. */
-    private void check(String subject, Runnable search) {
+    /** Runs a search, and passes its subject to {@code unknown} if the broker refuses it. */
+    private void check(String subject, Runnable search, Consumer<String> unknown) {
         try {
             search.run();
         } catch (ApiException refused) {
             if (refused.status() != 404) {
-                addUnknown(subject, String.valueOf(refused.getMessage()));
+                unknown.accept(
+                        "any %s, which cannot be listed: %s"
+                                .formatted(subject, refused.getMessage()));
             }
         }
     }
 
     private void add(String subject) {
         warnings.add("this export omits " + subject);
-    }
-
-    private void addUnknown(String subject, String cause) {
-        add("any %s, which cannot be listed: %s".formatted(subject, cause));
-    }
-
-    private void findBans() {
-        if (!api.get("/bans?limit=1").path("bans").isEmpty()) {
-            addRestriction("the bans; see 'mortise ban list'");
-        }
     }
 
     private void findTenantSettings(String prefix) {

@@ -166,7 +166,7 @@ final class ExportTest extends TenantFixture {
     }
 
     @Test
-    void exportNamesBansOrSaysThatItCannotListThem() throws IOException {
+    void bansFailAnExportAlsoForACallerWhoCannotListThem() throws IOException {
         createTenant("banning", "");
         assertThat(broker.run("export --tenant banning").exits(0).err()).isEmpty();
 
@@ -179,9 +179,9 @@ final class ExportTest extends TenantFixture {
         assertThat(refused.err()).contains("the bans", "--allow-omissions");
         assertThat(broker.run("export --allow-omissions --tenant banning").ok())
                 .contains("omits the bans");
-        assertThat(runAs("app@$T", "export").exits(0).err())
-                .contains("omits any bans")
-                .doesNotContain("protocols");
+        assertThat(runAs("app@$T", "export").exits(1).err())
+                .contains("the bans", "--allow-omissions")
+                .doesNotContain("stolen");
     }
 
     @Test

@@ -41,10 +41,9 @@ public final class BanRoutes {
     private Object list(AdminCall call) {
         Page<Ban> page = Page.of(call);
         TenantId tenant = call.tenant();
-        for (Ban ban : bans.active()) {
+        for (Ban ban : bans.activeIn(tenant)) {
             Ban.Target target = ban.target();
-            boolean applies = target.type() == Ban.Type.ADDRESS || target.tenant().equals(tenant);
-            if (applies && (page.matches(target.value()) || page.matches(ban.reason()))) {
+            if (page.matches(target.value()) || page.matches(ban.reason())) {
                 page.offer(text(target.type()) + "/" + target.value(), ban);
             }
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.client.BanList;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.quota.QuotaUsage;
@@ -17,10 +18,12 @@ import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +49,7 @@ public final class TenantRoutes {
     private final Tenants tenants;
     private final RunningProtocols protocols;
     private final TenantContents contents;
+    private final BanList bans;
     private final QuotaUsage usage;
     private final Clock clock;
 
@@ -53,6 +57,7 @@ public final class TenantRoutes {
             Metadata metadata,
             RunningProtocols protocols,
             TenantContents contents,
+            BanList bans,
             QuotaUsage usage,
             Clock clock) {
         this.usage = usage;
@@ -60,6 +65,7 @@ public final class TenantRoutes {
         this.tenants = new Tenants(metadata);
         this.protocols = protocols;
         this.contents = contents;
+        this.bans = bans;
         this.clock = clock;
     }
 
@@ -69,9 +75,10 @@ public final class TenantRoutes {
             Metadata metadata,
             RunningProtocols protocols,
             TenantContents contents,
+            BanList bans,
             QuotaUsage usage,
             Clock clock) {
-        var routes = new TenantRoutes(metadata, protocols, contents, usage, clock);
+        var routes = new TenantRoutes(metadata, protocols, contents, bans, usage, clock);
         Right alter = Right.toBroker(Operation.ALTER);
         router.route("GET", "/tenants", Right.toDescribeTenant(), routes::list);
         router.route("GET", "/tenants/{name}", Right.toDescribeTenant(), routes::describe);
@@ -120,8 +127,17 @@ public final class TenantRoutes {
         Map<String, @Nullable Object> row = row(id);
         row.putAll(contents.count(metadata.image(), id));
         row.put("quotas", quotas(id));
-        row.put("restrictions", contents.restrictions(id));
+        row.put("restrictions", restrictions(id));
         return row;
+    }
+
+    /** Says that bans exist, but not which, also to a caller who may not list them. */
+    private List<String> restrictions(TenantId id) {
+        List<String> kinds = new ArrayList<>(contents.restrictions(id));
+        if (!bans.activeIn(id).isEmpty()) {
+            kinds.add("the bans, which 'mortise ban list' shows to operators");
+        }
+        return kinds;
     }
 
     /** Returns the limit and the use of each quota. */

@@ -15,6 +15,7 @@ import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ClientSupervision.Client;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
@@ -106,6 +107,16 @@ public final class BanList implements AutoCloseable {
     /** Returns the bans of all tenants that have not expired. */
     public List<Ban> active() {
         return bans.values().stream().filter(this::applies).toList();
+    }
+
+    /** Returns the active bans of a tenant, and those of addresses, which apply to all tenants. */
+    public List<Ban> activeIn(TenantId tenant) {
+        return active().stream()
+                .filter(
+                        it ->
+                                it.target().type() == Type.ADDRESS
+                                        || it.target().tenant().equals(tenant))
+                .toList();
     }
 
     /** Adds an operator's ban, or replaces the one with the same target. */

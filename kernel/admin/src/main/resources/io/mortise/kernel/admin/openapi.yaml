@@ -1040,7 +1040,7 @@ paths:
                   restrictions:
                     type: array
                     items: {type: string}
-                    description: The kinds of permissions and limits that running protocol plugins store for the tenant, as text for people. Manifests cannot declare them
+                    description: Whether the tenant has bans, and the kinds of permissions and limits that running protocol plugins store for it, as text for people. Manifests cannot declare them
                   quotas:
                     type: object
                     required: [publish.bytes.per.second, consume.bytes.per.second, connections, partitions, stored.bytes]

@@ -330,17 +330,18 @@ final class ActiveServices {
                         usage::retainedMessages,
                         usage::retainedBytes,
                         held::bytesOf);
+        openGroupUpkeep(sessions, access);
+        ClientSupervisor supervisor = openSupervision(admin, services);
         TenantRoutes.add(
                 admin,
                 metadata,
                 protocols,
                 tenantContents,
+                supervisor.bans(),
                 closings.add(
                         new QuotaUsage(quotas, metadata, topics, stateUsage, scheduler),
                         QuotaUsage::close),
                 clock);
-        openGroupUpkeep(sessions, access);
-        ClientSupervisor supervisor = openSupervision(admin, services);
         replayed.thenRun(() -> serveBrokerNodes.accept(supervisor));
         int loops = options.config().eventLoops();
 

@@ -272,6 +272,16 @@ final class RevokedAccessTest {
     }
 
     @Test
+    void aSecretThatConnectorsCanReadIsRefused() throws Exception {
+        environment.put("MORTISE_SECRET_ADA", "ada-secret");
+        Files.writeString(Files.createDirectory(folder.resolve("secrets")).resolve("ada"), "x");
+        for (String text : List.of("${env:MORTISE_SECRET_ADA}", "${file:secrets/ada}")) {
+            assertThatThrownBy(() -> restart("", "users: [{name: ada, password: '" + text + "'}]"))
+                    .hasMessageContaining("which connectors can read too");
+        }
+    }
+
+    @Test
     void theLogNamesAFilterThatAnEarlierReleaseStoredAsALiteral() throws Exception {
         // What 0.3.0 made of the rule below. The validator refuses such a rule today.
         var literal =

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The options with which a broker is started.
@@ -92,7 +93,7 @@ record BrokerOptions(
 
     /**
      * Refuses an authoritative users.yaml that is missing or empty. It would remove all users and
-     * rules, and a broker without any allows everything.
+     * rules, and a broker without any allows everything. Also refuses secrets that are exposed.
      */
     void checkUsersFile(@Nullable UsersFile file) {
         boolean empty = file == null || (file.users().isEmpty() && file.rules().isEmpty());
@@ -102,6 +103,33 @@ record BrokerOptions(
                     "security.usersFile is 'authoritative', but users.yaml is missing or has no"
                         + " user and no rule. That would let every client do everything. Add a user"
                         + " to the file, or remove the setting");
+        }
+        if (file != null) {
+            requireHiddenFromConnectors(file);
+        }
+    }
+
+    /** Whoever may create connectors could send such a secret to itself, and log in with it. */
+    private void requireHiddenFromConnectors(UsersFile file) {
+        List<String> prefixes = config.connectors().secretVariables();
+        List<String> exposed =
+                Stream.concat(
+                                file.variables().stream()
+                                        .filter(it -> prefixes.stream().anyMatch(it::startsWith)),
+                                file.files().stream()
+                                        .filter(
+                                                it ->
+                                                        secretDirectories().stream()
+                                                                .anyMatch(it::startsWith))
+                                        .map(Path::toString))
+                        .sorted()
+                        .toList();
+        if (!exposed.isEmpty()) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    ("users.yaml reads secrets from %s, which connectors can read too. Move them"
+                         + " out of connectors.secretVariables and connectors.secretDirectories")
+                            .formatted(String.join(", ", exposed)));
         }
     }
 

@@ -23,6 +23,8 @@ import java.util.Set;
 public final class SecretValues {
     private final Path file;
     private final Map<String, String> environment;
+    private final Set<String> readVariables = new HashSet<>();
+    private final Set<Path> readFiles = new HashSet<>();
 
     /**
      * Creates a resolver for the secrets of one file.
@@ -32,6 +34,14 @@ public final class SecretValues {
     SecretValues(Path file, Map<String, String> environment) {
         this.file = file;
         this.environment = environment;
+    }
+
+    Set<String> readVariables() {
+        return readVariables;
+    }
+
+    Set<Path> readFiles() {
+        return readFiles;
     }
 
     /** Returns the secret of a setting, or null if the setting is absent. */
@@ -94,6 +104,7 @@ public final class SecretValues {
     }
 
     private String variable(String name) throws IOException {
+        readVariables.add(name);
         String value = environment.get(name);
         if (value == null) {
             throw new IOException("the environment variable " + name + " is not set");
@@ -104,6 +115,7 @@ public final class SecretValues {
     private String file(Section section, String key, String name) throws IOException {
         try {
             Path secret = file.resolveSibling(HomePath.of(section, key, name));
+            readFiles.add(secret.toAbsolutePath().normalize());
             return ConfigText.decoded(secret.toString(), WholeFile.read(secret));
         } catch (ConfigException fault) {
             throw new IOException(fault);

@@ -30,11 +30,21 @@ import java.util.TreeSet;
  *
  * @param rules the rules, whose ids are derived from their content so that a repeated import
  *     recognizes them
+ * @param variables the environment variables from which secrets were read
+ * @param files the absolute paths of the files from which secrets were read
  */
-public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
+public record UsersFile(
+        List<NewUser> users, List<AccessRule> rules, Set<String> variables, Set<Path> files) {
     public UsersFile {
         users = List.copyOf(users);
         rules = List.copyOf(rules);
+        variables = Set.copyOf(variables);
+        files = Set.copyOf(files);
+    }
+
+    /** Creates a file without references. */
+    public UsersFile(List<NewUser> users, List<AccessRule> rules) {
+        this(users, rules, Set.of(), Set.of());
     }
 
     /**
@@ -134,7 +144,7 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
             rules.addAll(rules(section));
         }
         root.done();
-        return new UsersFile(users, rules);
+        return new UsersFile(users, rules, secrets.readVariables(), secrets.readFiles());
     }
 
     private static NewUser user(Section section, SecretValues secrets) throws ConfigException {

@@ -68,7 +68,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     /** False while the broker starts or stops, when it is normal that plugins are not running. */
     private volatile boolean pluginsExpected;
 
-    private volatile Consumer<ConnectorDefinition> admission = _ -> {};
+    private volatile Function<ConnectorDefinition, Runnable> admission = _ -> () -> {};
 
     /**
      * Creates the runtime and subscribes to metadata changes.
@@ -143,9 +143,10 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /**
      * Sets the check that precedes each start of a connector's tasks. It fails the connector by
-     * throwing a {@link RefusedException}. Called before any plugin is registered.
+     * throwing a {@link RefusedException}, or returns the check that follows each read of the
+     * tasks. Called before any plugin is registered.
      */
-    public void admitBy(Consumer<ConnectorDefinition> check) {
+    public void admitBy(Function<ConnectorDefinition, Runnable> check) {
         admission = check;
     }
 
@@ -190,8 +191,9 @@ public final class ConnectorRuntime implements AutoCloseable {
             }
             return null;
         }
-        admission.accept(definition);
+        Runnable authorCheck = admission.apply(definition);
         TaskGroup group = group(definition, anew);
+        group.checkAuthorBy(authorCheck);
         return launcher.start(group);
     }
 

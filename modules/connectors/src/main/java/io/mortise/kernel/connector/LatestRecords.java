@@ -81,7 +81,7 @@ final class LatestRecords {
                         LogPosition.at(from),
                         null,
                         selection,
-                        CopyGuard.NONE, // A trial is authorized again afterwards.
+                        ReadGuard.NONE, // A trial is authorized again afterwards.
                         SinkReader.FETCH_BYTES);
         int found = 0;
         while (reader.position().offset() < to && reader.needsRead()) {

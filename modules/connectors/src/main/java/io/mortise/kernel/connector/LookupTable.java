@@ -170,7 +170,7 @@ final class LookupTable {
                             start,
                             null,
                             null,
-                            group.copyGuard(),
+                            group.readGuard(),
                             fetchBytes);
             reader.checkGaps(gap -> pass(partition, gap));
             cursors.add(new Cursor(reader, group.services().order().of(topic, i), inputStamp));

@@ -61,7 +61,7 @@ public final class SinkReader {
     private final @Nullable DeadLetterWriter letters;
     private final SinkPartition name;
     private final @Nullable SinkSelection selection;
-    private final CopyGuard guard;
+    private final ReadGuard guard;
 
     /** The decoded records. Those from index {@link #taken} on are not in a batch yet. */
     private final List<OrderedRecord> waiting = new ArrayList<>();
@@ -108,7 +108,7 @@ public final class SinkReader {
             Scheduler scheduler,
             LogPosition position,
             @Nullable DeadLetterWriter letters) {
-        this(partition, byOffset, scheduler, position, letters, null, CopyGuard.NONE, FETCH_BYTES);
+        this(partition, byOffset, scheduler, position, letters, null, ReadGuard.NONE, FETCH_BYTES);
     }
 
     public SinkReader(
@@ -118,7 +118,7 @@ public final class SinkReader {
             LogPosition position,
             @Nullable DeadLetterWriter letters,
             @Nullable SinkSelection selection,
-            CopyGuard guard,
+            ReadGuard guard,
             int fetchBytes) {
         this.selection = selection;
         this.guard = guard;

@@ -132,7 +132,7 @@ final class SinkReaders implements AutoCloseable {
                             position,
                             of,
                             selection,
-                            group.copyGuard(),
+                            group.readGuard(),
                             fetchBytes);
             reader.checkGaps(it -> pass(partition, it, of == null));
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);

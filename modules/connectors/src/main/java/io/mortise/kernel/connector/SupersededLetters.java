@@ -208,7 +208,7 @@ final class SupersededLetters {
                         LogPosition.at(start),
                         null,
                         selection,
-                        group.copyGuard(),
+                        group.readGuard(),
                         SinkReader.FETCH_BYTES);
         while (reader.position().offset() < end && reader.needsRead()) {
             if (Thread.interrupted()) {

@@ -48,6 +48,7 @@ public final class TaskGroup implements AutoCloseable {
     private final int count;
     private final Runnable anew;
     private final MeteredScope metrics;
+    private volatile Runnable authorCheck = () -> {};
     private volatile boolean closed;
 
     /**
@@ -148,8 +149,13 @@ public final class TaskGroup implements AutoCloseable {
                 : placement;
     }
 
-    CopyGuard copyGuard() {
-        return CopyGuard.of(definition, services.isCopyFree());
+    /** Sets the check that follows each read. Called before the tasks start. */
+    void checkAuthorBy(Runnable check) {
+        authorCheck = check;
+    }
+
+    ReadGuard readGuard() {
+        return ReadGuard.of(definition, services.isCopyFree(), authorCheck);
     }
 
     /** Returns the topics that the connector reads. Only meaningful for a sink. */

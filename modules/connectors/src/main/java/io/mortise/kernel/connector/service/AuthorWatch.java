@@ -24,11 +24,12 @@ import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Lets a connector run only while its author has the rights that it uses. They are checked at each
@@ -50,8 +51,16 @@ final class AuthorWatch implements AutoCloseable {
     private final AtomicBoolean checkPending = new AtomicBoolean();
     private final Registration listening;
 
-    /** By connector name. Guarded by this, so that a start cannot miss a change of rights. */
-    private final Map<String, Verdict> verdicts = new HashMap<>();
+    /**
+     * By connector name. Changed under this lock, so that a start cannot miss a change of rights.
+     */
+    private final Map<String, Verdict> verdicts = new ConcurrentHashMap<>();
+
+    /** Counts the changes that can affect a verdict. */
+    private final AtomicLong changes = new AtomicLong();
+
+    /** The number of changes that the verdicts reflect. */
+    private volatile long checkedChanges;
 
     /** The version of the rights at the last change of the metadata. */
     private volatile long rightsVersion;
@@ -93,8 +102,12 @@ final class AuthorWatch implements AutoCloseable {
                 && authorOf(connector) == null;
     }
 
-    /** Throws a {@link RefusedException} if a connector must not start. Blocks. */
-    void admit(ConnectorDefinition connector) {
+    /**
+     * Throws a {@link RefusedException} if a connector must not start. Blocks.
+     *
+     * @return a check that throws once the connector must stop, without waiting for its restart
+     */
+    Runnable admit(ConnectorDefinition connector) {
         RequiredRights required = RequiredRights.of(connectors.catalog(), connector);
         String refusal;
         synchronized (this) {
@@ -104,6 +117,17 @@ final class AuthorWatch implements AutoCloseable {
         if (refusal != null) {
             throw new RefusedException(Reason.NOT_AUTHORIZED, refusal);
         }
+        return () -> requireCurrentRights(connector.name());
+    }
+
+    private void requireCurrentRights(String connector) {
+        if (checkedChanges != changes.get()) {
+            checkAll();
+        }
+        Verdict verdict = verdicts.get(connector);
+        if (verdict != null && verdict.refusal != null) {
+            throw new RefusedException(Reason.NOT_AUTHORIZED, verdict.refusal);
+        }
     }
 
     /** The security service has subscribed earlier, so it has already applied the records. */
@@ -112,13 +136,20 @@ final class AuthorWatch implements AutoCloseable {
         boolean relevant =
                 version != rightsVersion || records.stream().anyMatch(ConnectorAuthor::isChangedBy);
         rightsVersion = version;
-        if (relevant && checkPending.compareAndSet(false, true)) {
-            scheduler.execute(this::checkAll);
+        if (relevant) {
+            changes.incrementAndGet();
+            if (checkPending.compareAndSet(false, true)) {
+                scheduler.execute(this::checkAll);
+            }
         }
     }
 
     private synchronized void checkAll() {
         checkPending.set(false);
+        long count = changes.get();
+        if (count == checkedChanges) {
+            return;
+        }
         verdicts.keySet().removeIf(name -> metadata.image().connectors().find(name) == null);
         verdicts.replaceAll(
                 (name, before) -> {
@@ -128,6 +159,7 @@ final class AuthorWatch implements AutoCloseable {
                     }
                     return new Verdict(before.required, refusal);
                 });
+        checkedChanges = count;
     }
 
     private @Nullable String refusal(String connector, RequiredRights required) {

@@ -14,7 +14,7 @@ import io.mortise.kernel.config.Features;
 import io.mortise.kernel.connector.ConnectorAuthor;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
-import io.mortise.kernel.connector.CopyGuard;
+import io.mortise.kernel.connector.ReadGuard;
 import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.connector.link.LinkControl;
@@ -193,7 +193,7 @@ final class ConnectorRoutes {
     }
 
     /**
-     * Returns the connector with a {@link CopyGuard} for each topic that it reads, and whose future
+     * Returns the connector with a {@link ReadGuard} for each topic that it reads, and whose future
      * copies the caller must not read.
      */
     private ConnectorDefinition guarded(AdminCall call, ConnectorDefinition connector) {
@@ -202,7 +202,7 @@ final class ConnectorRoutes {
             topics.addAll(connector.topics());
         }
         topics.removeIf(it -> !call.rights().isDeniedCopiesIn(connector.tenant(), it));
-        return CopyGuard.addTo(connector, topics);
+        return ReadGuard.addTo(connector, topics);
     }
 
     private Object create(AdminCall call, ConnectorDefinition definition) {

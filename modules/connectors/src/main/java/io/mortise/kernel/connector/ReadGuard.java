@@ -19,26 +19,33 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Stops a connector before it reads a copy that its author must not read. Thread-safe.
+ * Stops a connector before it uses a record that its author must not read. Thread-safe.
  *
- * <p>A change of rights stops a connector only after a moment. An author who is denied some topic
- * may read the topic of an exchange only while that has no copies, so the definition lists such
- * topics in the setting {@code topics.without.copies}.
+ * <p>A change of rights stops a connector only after a moment, so each batch is checked against the
+ * author's current rights. An author who is denied some topic may read the topic of an exchange
+ * only while that has no copies, so the definition lists such topics in the setting {@code
+ * topics.without.copies}.
  */
-public final class CopyGuard {
-    /** The guard of a reader that may read copies. */
-    static final CopyGuard NONE = new CopyGuard(Set.of(), (_, _) -> true);
+public final class ReadGuard {
+    /** The guard of a reader that may read everything. */
+    static final ReadGuard NONE = new ReadGuard(Set.of(), (_, _) -> true, () -> {});
 
     private final Set<String> topics;
     private final BiPredicate<TenantId, String> isCopyFree;
+    private final Runnable authorCheck;
 
-    private CopyGuard(Set<String> topics, BiPredicate<TenantId, String> isCopyFree) {
+    private ReadGuard(
+            Set<String> topics, BiPredicate<TenantId, String> isCopyFree, Runnable authorCheck) {
+        this.authorCheck = authorCheck;
         this.topics = topics;
         this.isCopyFree = isCopyFree;
     }
 
-    static CopyGuard of(ConnectorDefinition connector, BiPredicate<TenantId, String> isCopyFree) {
-        return new CopyGuard(topicsOf(connector), isCopyFree);
+    static ReadGuard of(
+            ConnectorDefinition connector,
+            BiPredicate<TenantId, String> isCopyFree,
+            Runnable authorCheck) {
+        return new ReadGuard(topicsOf(connector), isCopyFree, authorCheck);
     }
 
     /** Returns a definition that also guards the given topics. */
@@ -72,9 +79,11 @@ public final class CopyGuard {
      * Called after a batch has been read, and before its records are used. A topic loses its mark
      * before the first copy is appended, so a batch that passes this check has no copy.
      *
-     * @throws RefusedException with {@code NOT_AUTHORIZED} if the batch may contain a denied copy
+     * @throws RefusedException with {@code NOT_AUTHORIZED} if the author has lost a right, or if
+     *     the batch may contain a denied copy
      */
     void check(Topic topic) {
+        authorCheck.run();
         if (topics.contains(topic.name()) && !isCopyFree.test(topic.tenant(), topic.name())) {
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,

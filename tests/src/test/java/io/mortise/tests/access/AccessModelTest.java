@@ -97,7 +97,7 @@ class AccessModelTest {
                 ExecutorService players = Executors.newFixedThreadPool(CONCURRENT_SEEDS)) {
             List<Future<Outcome>> outcomes =
                     LongStream.range(from, to)
-                            .mapToObj(seed -> players.submit(() -> play(broker, http, seed)))
+                            .mapToObj(seed -> players.submit(() -> play(broker, http, seed, data)))
                             .toList();
             try {
                 for (Future<Outcome> outcome : outcomes) {
@@ -109,10 +109,12 @@ class AccessModelTest {
         }
     }
 
-    private static Outcome play(EmbeddedBroker broker, HttpClient http, long seed)
+    private static Outcome play(EmbeddedBroker broker, HttpClient http, long seed, Path data)
             throws Exception {
         var findings = new Findings();
-        return new Outcome(ScenarioRun.play(broker, http, seed, findings), findings);
+        return new Outcome(
+                ScenarioRun.play(broker, http, seed, findings, data.resolveSibling("file-" + seed)),
+                findings);
     }
 
     /** Reports a seed that could not be played like one with differences, so that others follow. */

@@ -32,5 +32,8 @@ enum Clause {
     DENIED_SOURCE_READ_THROUGH_TOPIC,
 
     /** A denied queue or exchange is not written through its topic. */
-    DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC
+    DENIED_DESTINATION_WRITTEN_THROUGH_TOPIC,
+
+    /** A connector copies nothing that is published after its author has lost the right. */
+    CONNECTOR_FOLLOWS_ITS_AUTHOR
 }

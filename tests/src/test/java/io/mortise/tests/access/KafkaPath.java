@@ -136,7 +136,7 @@ final class KafkaPath implements AccessPath {
         return !errors.contains(Errors.TOPIC_AUTHORIZATION_FAILED);
     }
 
-    private AbstractResponse call(ApiMessage request, int version) throws IOException {
+    AbstractResponse call(ApiMessage request, int version) throws IOException {
         var header =
                 new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, user.id(), 1);
         byte[] bytes =

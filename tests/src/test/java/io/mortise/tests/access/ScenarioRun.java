@@ -8,6 +8,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.tests.nats.WireClient;
 
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,8 +22,13 @@ final class ScenarioRun {
         this.stage = stage;
     }
 
-    /** Returns the scenario that it has played. */
-    static Scenario play(EmbeddedBroker broker, HttpClient http, long seed, Findings findings)
+    /**
+     * Returns the scenario that it has played.
+     *
+     * @param folder for the seed's own broker, which it restarts
+     */
+    static Scenario play(
+            EmbeddedBroker broker, HttpClient http, long seed, Findings findings, Path folder)
             throws Exception {
         // The first numbers of Random are alike for consecutive seeds.
         var random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -41,8 +47,13 @@ final class ScenarioRun {
                                     new Probes(seed, owner, findings),
                                     random))
                     .play();
+            if (!scenario.isolated()) {
+                new UsersFileEdits(folder, http, random, topology, findings).check();
+            }
         } catch (Exception | AssertionError e) {
-            throw new AssertionError("seed " + seed + " could not be played", e);
+            // A right that was wrongly granted can be the cause.
+            String differences = String.join("\n", findings.differences());
+            throw new AssertionError("seed " + seed + " could not be played\n" + differences, e);
         }
         return scenario;
     }
@@ -70,6 +81,8 @@ final class ScenarioRun {
                 path.close();
             }
         }
+        RaisedRights.check(stage);
+        ConnectorAuthors.check(stage);
         DeadLetterRoutes.check(stage);
     }
 

@@ -77,6 +77,10 @@ final class TenantOwner implements AutoCloseable {
         channel.confirmSelect();
         declareTopology();
         for (User user : scenario.users()) {
+            // With the parity of the seed, two consecutive seeds cover each user both ways.
+            if ((scenario.seed() + scenario.users().indexOf(user)) % 2 == 0) {
+                createPredecessor(user);
+            }
             create(user);
         }
         add(scenario.rules());
@@ -127,18 +131,40 @@ final class TenantOwner implements AutoCloseable {
      * @param settings further members of the request, such as the role
      */
     Account store(Account user, String settings) throws NoSuchAlgorithmException {
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(user.secret().getBytes(UTF_8));
         asOwner(
                 broker,
                 200,
                 "PUT /users/" + user.name() + "?tenant=" + user.tenant(),
-                "{'credential': 'generated-sha256$%s', 'signingSecret': '%s', %s}"
-                        .formatted(
-                                Base64.getEncoder().encodeToString(hash), user.secret(), settings));
+                "{'credential': '%s', 'signingSecret': '%s', %s}"
+                        .formatted(credential(user.secret()), user.secret(), settings));
         return user;
     }
 
-    private void create(User user) throws NoSuchAlgorithmException {
+    static String credential(String secret) throws NoSuchAlgorithmException {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8));
+        return "generated-sha256$" + Base64.getEncoder().encodeToString(hash);
+    }
+
+    /** Creates and deletes a user with all rights, none of which the next of its name may get. */
+    private void createPredecessor(User user) throws NoSuchAlgorithmException {
+        store(user.account(), "'role': 'administrator', 'groups': ['staff', 'guests']");
+        add(
+                Stream.of("topic", "queue", "exchange", "group")
+                        .map(it -> Rule.of("User:" + user.name(), "allow all " + it + " literal *"))
+                        .toList());
+        delete(user);
+    }
+
+    void delete(User user) {
+        asOwner(
+                broker,
+                200,
+                "DELETE /users/" + user.name() + "?tenant=" + user.account().tenant(),
+                "");
+    }
+
+    /** Stores a user with its groups, and lets a visitor enter and manage connectors. */
+    void create(User user) throws NoSuchAlgorithmException {
         store(
                 user.account(),
                 "'groups': " + user.groups().stream().map(it -> "'" + it + "'").toList());

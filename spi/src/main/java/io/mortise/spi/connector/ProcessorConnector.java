@@ -116,6 +116,16 @@ public interface ProcessorConnector extends SinkConnector {
     }
 
     /**
+     * Returns true if the results add up all records so far, and would therefore be wrong if a
+     * record replaces an earlier one with its key. The broker then refuses a compacted input.
+     *
+     * @since 1.3
+     */
+    default boolean accumulatesRecords(Settings settings) {
+        return false;
+    }
+
+    /**
      * Returns the names of the counters for {@link Output#increment}, such as {@code late_records}.
      * They appear in the connector's status and metrics, and are not stored.
      */

@@ -88,7 +88,8 @@ public interface SinkConnector extends Connector {
     /**
      * Returns true if the sink needs to know who published each record. {@link SinkRecord#headers}
      * then includes the {@link PublisherHeaders} that the broker stored with the record, and never
-     * a client's own header with one of those names.
+     * a client's own header with one of those names. A {@link ProcessorConnector} cannot read a
+     * topic that does not store them.
      */
     default boolean needsPublisher(Settings settings) {
         return false;

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates connector definitions. Thread-safe; methods block. */
 final class DefinitionCheck {
@@ -66,23 +67,31 @@ final class DefinitionCheck {
                 PluginCall.call(
                         plugin.context(),
                         sound.settings().redaction(),
-                        () -> tableFaults(sound.connector(), definition, sound.settings())));
+                        () -> topicFaults(sound.connector(), definition, sound.settings())));
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
         }
         return sound;
     }
 
-    /** Checks a processor's tables. A missing one is not an error: the tasks wait for it. */
-    private List<SettingFault> tableFaults(
+    /**
+     * Checks a processor's inputs and tables. A missing one is not an error: the tasks wait for it.
+     */
+    private List<SettingFault> topicFaults(
             Connector connector,
             ConnectorDefinition definition,
             ConnectorSettings.Checked checked) {
         if (!(connector instanceof ProcessorConnector processor)) {
             return List.of();
         }
-        return processor.tables(checked.connector()).stream()
-                .map(name -> tableFault(name, definition))
+        var requirements = InputRequirements.of(processor, checked.connector());
+        return Stream.concat(
+                        definition.topics().stream()
+                                .map(name -> topics.find(definition.tenant(), name))
+                                .filter(Objects::nonNull)
+                                .map(requirements::fault),
+                        processor.tables(checked.connector()).stream()
+                                .map(name -> tableFault(name, definition)))
                 .filter(Objects::nonNull)
                 .map(fault -> new SettingFault("", checked.redaction().apply(fault)))
                 .toList();
@@ -144,7 +153,7 @@ final class DefinitionCheck {
                     List<SettingFault> faults = faults(connector, definition, checked);
                     if (faults.isEmpty()) {
                         faults.addAll(conversionFaults(plugin, connector, checked));
-                        faults.addAll(tableFaults(connector, definition, checked));
+                        faults.addAll(topicFaults(connector, definition, checked));
                     }
                     return faults;
                 });

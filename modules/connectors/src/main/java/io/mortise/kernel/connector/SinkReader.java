@@ -356,6 +356,9 @@ public final class SinkReader {
 
     private void decode(ByteBuf bytes, int index, long from, long marker) throws IOException {
         guard.check(partition.topic());
+        if (selection != null && letters == null) {
+            selection.requireSuitable(partition.topic());
+        }
         boolean brokerBuilt = BatchFormat.brokerBuilt(bytes, index);
         ByteBuf plain =
                 BatchFormat.compression(bytes, index) == 0

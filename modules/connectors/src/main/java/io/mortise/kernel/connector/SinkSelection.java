@@ -13,6 +13,8 @@ import io.mortise.kernel.routing.AddressBuffer;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.SettingFault;
@@ -41,6 +43,7 @@ final class SinkSelection {
     private final boolean needsPublisher;
     private final boolean needsRetainFlag;
     private final RetainedClear retainedClear;
+    private final InputRequirements requirements;
     private final AddressBuffer address = new AddressBuffer();
 
     /** Created for the first message that clears a retained one. */
@@ -53,6 +56,7 @@ final class SinkSelection {
         var sink = (SinkConnector) group.connector();
         this.needsPublisher = sink.needsPublisher(group.settings().connector());
         this.needsRetainFlag = sink.needsRetainFlag(group.settings().connector());
+        this.requirements = InputRequirements.of(sink, group.settings().connector());
         this.retainedClear = sink.retainedClear(group.settings().connector());
     }
 
@@ -112,8 +116,20 @@ final class SinkSelection {
     String publisherWarning(Topic topic) {
         return !needsPublisher || PublisherIdentity.isStoredBy(topic)
                 ? ""
-                : "topic %s does not store the publisher of its messages. Run 'mortise topic config %s --set %s=true'"
-                        .formatted(topic.name(), topic.name(), PublisherIdentity.CONFIG);
+                : withoutPublisher(topic);
+    }
+
+    static String withoutPublisher(Topic topic) {
+        return "topic %s does not store the publisher of its messages. Run 'mortise topic config %s --set %s=true'"
+                .formatted(topic.name(), topic.name(), PublisherIdentity.CONFIG);
+    }
+
+    /** Throws a {@link RefusedException} if a processor would get wrong results from a topic. */
+    void requireSuitable(Topic topic) {
+        String fault = requirements.fault(topic);
+        if (fault != null) {
+            throw new RefusedException(Reason.INVALID_CONFIG, fault);
+        }
     }
 
     /** Returns true if a record passes {@code topics.filter}. */

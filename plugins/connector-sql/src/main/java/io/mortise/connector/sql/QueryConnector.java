@@ -79,6 +79,13 @@ final class QueryConnector implements ProcessorConnector {
     }
 
     @Override
+    public boolean accumulatesRecords(Settings settings) {
+        return !QuerySettings.isWindowed(settings)
+                && QueryPlanner.plan(settings) instanceof GroupQuery query
+                && query.aggregates().stream().anyMatch(it -> it != Aggregate.LAST);
+    }
+
+    @Override
     public List<String> counters(Settings settings) {
         if (QuerySettings.isWindowed(settings)) {
             return List.of(

@@ -3,6 +3,7 @@
 package io.mortise.connector.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 
@@ -58,21 +59,48 @@ class QueryOutputTest {
                     {"name": "sites", "configs": {"cleanup.policy": "compact"}}
                     """);
             broker.publish("in/x", "1");
-            broker.connector(
-                    "who",
-                    "connector-sql",
-                    "in,plain",
+            String settings =
                     """
                     {"sql": "SELECT client_id() || lookup('sites', key) AS v FROM input",
                      "output.topic": "out", "output.value": "v", "errors.tolerance": "all",
                      "errors.deadletterqueue.topic.name": "dead"}
-                    """);
+                    """;
+            assertThatThrownBy(() -> broker.connector("who", "connector-sql", "in,plain", settings))
+                    .hasMessageContaining("topic plain does not store the publisher");
+            broker.connector("who", "connector-sql", "in,later", settings);
             broker.read("dead", 1);
-            assertThat(broker.status("who").toString())
-                    .contains("topic plain does not store the publisher");
             broker.publish("sites/x", "7");
             broker.request("POST", "/connectors/who/replay", null);
             assertThat(broker.read("out", 1).getFirst().value()).isEqualTo("connector-test7");
+
+            broker.publish("later/x", "2");
+            assertThat(broker.awaitState("who", "FAILED").toString())
+                    .contains("topic later does not store the publisher");
+        }
+    }
+
+    @Test
+    void aRunningTotalOfUpdatesIsRefused(@TempDir Path data) throws Exception {
+        try (var broker = ConnectorBroker.start(data, "connector-sql")) {
+            String compacted =
+                    "{\"name\": \"prices\", \"configs\": {\"cleanup.policy\": \"compact\"}}";
+            String sum = "{\"sql\": \"SELECT sum(payload) FROM input\", \"output.topic\": \"sum\"}";
+            broker.connector("early", "connector-sql", "prices", sum);
+            broker.request("POST", "/topics", compacted);
+            broker.publish("prices/a", "10");
+
+            assertThat(broker.awaitState("early", "FAILED").toString())
+                    .contains("topic prices is compacted");
+            assertThatThrownBy(() -> broker.connector("late", "connector-sql", "prices", sum))
+                    .hasMessageContaining("topic prices is compacted");
+            broker.connector(
+                    "latest",
+                    "connector-sql",
+                    "prices",
+                    """
+                    {"sql": "SELECT last(payload) AS v FROM input GROUP BY key", "output.topic": "latest"}
+                    """);
+            assertThat(broker.read("latest", 1).getFirst().value()).isEqualTo("{\"v\":10}");
         }
     }
 

@@ -91,7 +91,8 @@ final class SourceTreeTest {
                 .containsExactly(
                         "Made conf/ for your configuration: see conf/mortise.yaml", given("9.1"));
         Path yaml = tree.resolve("conf/mortise.yaml");
-        assertThat(yaml).as("what an earlier build had").hasContent("nodeId: 7");
+        assertThat(yaml)
+                .hasSameTextualContentAs(tree.resolve("distribution/src/main/conf/mortise.yaml"));
         Files.writeString(yaml, "nodeId: 8\n");
         assertThat(mortise("start")).containsExactly(given("9.1"));
         assertThat(yaml).hasContent("nodeId: 8");

@@ -25,7 +25,7 @@ record InputRequirements(boolean needsPublisher, boolean accumulates) {
     /** Returns why a topic cannot be an input, and the remedy, or null if it can. */
     @Nullable String fault(Topic topic) {
         if (needsPublisher && !PublisherIdentity.isStoredBy(topic)) {
-            return SinkSelection.withoutPublisher(topic);
+            return withoutPublisher(topic);
         }
         if (accumulates && topic.config("cleanup.policy").contains("compact")) {
             return ("topic %s is compacted, so a running total would count a replaced value beside"
@@ -34,5 +34,10 @@ record InputRequirements(boolean needsPublisher, boolean accumulates) {
                     .formatted(topic.name());
         }
         return null;
+    }
+
+    static String withoutPublisher(Topic topic) {
+        return "topic %s does not store the publisher of its messages. Run 'mortise topic config %s --set %s=true'"
+                .formatted(topic.name(), topic.name(), PublisherIdentity.CONFIG);
     }
 }

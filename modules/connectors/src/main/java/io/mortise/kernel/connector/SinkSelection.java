@@ -116,12 +116,7 @@ final class SinkSelection {
     String publisherWarning(Topic topic) {
         return !needsPublisher || PublisherIdentity.isStoredBy(topic)
                 ? ""
-                : withoutPublisher(topic);
-    }
-
-    static String withoutPublisher(Topic topic) {
-        return "topic %s does not store the publisher of its messages. Run 'mortise topic config %s --set %s=true'"
-                .formatted(topic.name(), topic.name(), PublisherIdentity.CONFIG);
+                : InputRequirements.withoutPublisher(topic);
     }
 
     /** Throws a {@link RefusedException} if a processor would get wrong results from a topic. */

@@ -86,10 +86,13 @@ final class Planner {
         return documents.stream().flatMap(it -> it.resources(kind).stream()).toList();
     }
 
-    /** Returns true if the document that declares a resource has a prefix. */
-    boolean isUnderPrefix(Kind kind, Resource resource) {
+    /** Returns the prefix of the document that declares a resource, or an empty string. */
+    String prefixOf(Kind kind, Resource resource) {
         return documents.stream()
-                .anyMatch(it -> !it.prefix().isEmpty() && it.resources(kind).contains(resource));
+                .filter(it -> it.resources(kind).contains(resource))
+                .map(Document::prefix)
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns true if a resource with this name is deleted unless it is declared. */

@@ -88,9 +88,16 @@ final class PolicyKind extends TopologyKind {
                                         Planner.Validated::body, BY_PRIORITY.reversed()))
                         .toList()) {
             JsonNode current = stored.get(policy.resource().name());
+            String prefix = planner.prefixOf(this, policy.resource());
             if (readOnly) {
                 planner.refuse(policy.resource(), "", CONFINED);
-            } else if (hasUnsetPattern(planner, policy, current)) {
+            } else if (!PolicyPattern.isConfinedTo(policy.resource().text("pattern"), prefix)) {
+                planner.refuse(
+                        policy.resource(),
+                        "pattern",
+                        "can match names outside the prefix: begin it with '%s', and put alternatives in parentheses"
+                                .formatted(PolicyPattern.of(prefix)));
+            } else if (hasUnsetPattern(policy, current)) {
                 planner.refuse(
                         policy.resource(),
                         "pattern",
@@ -122,13 +129,9 @@ final class PolicyKind extends TopologyKind {
     }
 
     /** An empty pattern matches all names. It stays valid in the export of a whole tenant. */
-    private boolean hasUnsetPattern(
-            Planner planner, Planner.Validated policy, @Nullable JsonNode current) {
-        boolean widens =
-                current == null
-                        ? planner.isUnderPrefix(this, policy.resource())
-                        : !current.path("pattern").asText().isEmpty();
-        return widens
+    private static boolean hasUnsetPattern(Planner.Validated policy, @Nullable JsonNode current) {
+        return current != null
+                && !current.path("pattern").asText().isEmpty()
                 && policy.resource().text("pattern").isEmpty()
                 && PolicyChange.hasLimits(policy.body());
     }

@@ -208,7 +208,8 @@ final class TopologyApplyTest extends TenantFixture {
         assertThat(run("apply", text.formatted("old", "")).exits(2).err())
                 .contains("pattern: is empty");
         assertThat(run("apply", text.formatted("shop-p", "") + "prefix: shop-").exits(2).err())
-                .contains("pattern: is empty");
+                .contains("outside the prefix: begin it with '^shop-'");
+        run("apply", text.formatted("shop-p", "^shop-(a|b)") + "prefix: shop-").ok();
         run("apply", text.formatted("old", ".*")).ok();
         run("apply", text.formatted("exported", "")).ok();
     }

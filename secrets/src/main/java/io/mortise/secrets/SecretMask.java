@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +65,15 @@ public final class SecretMask {
     private static final Pattern WORDS =
             Pattern.compile("[A-Z]?[a-z]{1,19}+(?:[A-Z][a-z]{1,19}+){0,3}+\\d{0,3}|[A-Z]{1,12}");
 
+    /**
+     * Matches a text that is one HTTP URL. The group is all after its host, if that has no
+     * reference.
+     */
+    private static final Pattern REQUEST_URL =
+            Pattern.compile(
+                    "(?is)\\s*https?://(?:%s|[^/?#])*+(?!.*\\$\\{[a-z]+:)([/?].+)"
+                            .formatted(REFERENCE));
+
     private SecretMask() {}
 
     private record Span(int start, int end) {}
@@ -81,6 +91,23 @@ public final class SecretMask {
         StringBuilder masked = new StringBuilder(text);
         spans(text).reversed().forEach(it -> masked.replace(it.start, it.end, HIDDEN));
         return masked.toString();
+    }
+
+    /**
+     * Returns the path and query of an HTTP URL, or an empty string if it has none or they contain
+     * a reference. Any part of them can be the secret of a webhook, even a word.
+     */
+    public static String requestTarget(String url) {
+        Matcher parts = REQUEST_URL.matcher(url);
+        return parts.matches() ? parts.group(1) : "";
+    }
+
+    /** Like {@link #mask}, and also masks the whole {@link #requestTarget}. */
+    public static String maskWebhook(String url) {
+        String target = requestTarget(url);
+        return target.isEmpty()
+                ? mask(url)
+                : mask(url.substring(0, url.length() - target.length())) + "/" + HIDDEN;
     }
 
     /** Returns the secrets in the order of the text. They do not overlap. */

@@ -4,6 +4,7 @@ package io.mortise.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,5 +74,22 @@ final class SecretMaskTest {
             })
     void leavesReferencesAndOtherText(String text) {
         assertThat(SecretMask.mask(text)).isEqualTo(text);
+    }
+
+    @Test
+    void masksTheWholeTargetOfAWebhookUnlessItHasAReference() {
+        assertThat(SecretMask.maskWebhook("https://ntfy.example/correct-horse"))
+                .isEqualTo("https://ntfy.example/***");
+        assertThat(SecretMask.maskWebhook("http://a:b@${env:HOST}?room=blue"))
+                .isEqualTo("http://a:***@${env:HOST}/***");
+        for (String url :
+                List.of(
+                        "http://host:80",
+                        "http://host/",
+                        "http://host/in/${file:hooks/a}",
+                        "${env:URL}",
+                        "ws://host/mqtt")) {
+            assertThat(SecretMask.maskWebhook(url)).isEqualTo(url);
+        }
     }
 }

@@ -213,9 +213,9 @@ connectors:
   - {name: db, plugin: connector-jdbc, topics: [t], paused: true, settings: {pk.fields: id,
      connection.url: 'jdbc:postgresql://localhost/db?password=hunter2', connection.password: hunter2}}
   - {name: hook, plugin: connector-http, topics: [t], paused: true, settings: {url: '%s',
-     header.api-key: hunter2, header.x-team: blue}}
+     header.api-key: hunter2, header.x-team: hunter2, content.type: text/blue}}
 """
-                        .formatted(url());
+                        .formatted(url() + "/correct-horse");
         Path plugin =
                 Shipped.jars("connectors").stream()
                         .filter(it -> it.toString().contains("mortise-connector-http-"))
@@ -224,7 +224,7 @@ connectors:
         broker.run("plugin install " + plugin).ok();
         createTenant("kept", connectors);
         String export = broker.run("export --keep-passwords --tenant kept").ok();
-        assertThat(export).doesNotContain("hunter2", "***");
+        assertThat(export).doesNotContain("hunter2", "correct-horse", "***");
 
         assertThat(broker.run("diff " + broker.file(export)).exits(0).err())
                 .contains(
@@ -233,7 +233,7 @@ connectors:
                         "connection.password")
                 .doesNotContain("hunter2");
         assertThat(broker.run("apply " + broker.file(export.replace("blue", "red"))).ok())
-                .endsWith("(header.x-team changed)\n1 change applied\n");
+                .endsWith("(content.type changed)\n1 change applied\n");
 
         run("diff", connectors.replace("blue", "red") + USER).exits(0);
         for (String unresolvable :

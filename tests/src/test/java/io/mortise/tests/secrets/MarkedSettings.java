@@ -12,7 +12,10 @@ import java.util.function.Predicate;
 
 /** Derives settings with marked secrets from the schema of a plugin or of a connector type. */
 final class MarkedSettings {
-    /** What a plugin needs besides its URLs and secrets, and a schema does not require. */
+    /**
+     * The settings, by plugin id, without which a plugin refuses to start although its schema marks
+     * them as optional. URLs and secrets are generated, and so are not listed.
+     */
     private static final Map<String, Map<String, String>> FURTHER =
             Map.of(
                     "auth-jdbc",

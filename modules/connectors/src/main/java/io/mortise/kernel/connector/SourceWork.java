@@ -104,6 +104,7 @@ final class SourceWork implements TaskThread.Work {
         while (!thread.stopping()) {
             long before = context.plugin().clock().nanoTime();
             List<SourceRecord> records = thread.poll(task::poll);
+            group.checkAuthor();
             thread.warn(thread.call(task::warnings));
             passGaps();
             rejectSkipped();

@@ -154,6 +154,14 @@ public final class TaskGroup implements AutoCloseable {
         authorCheck = check;
     }
 
+    /**
+     * Throws a {@link RefusedException} if the author has lost a right. Called after records have
+     * been read, and before they are written.
+     */
+    public void checkAuthor() {
+        authorCheck.run();
+    }
+
     ReadGuard readGuard() {
         return ReadGuard.of(definition, services.isCopyFree(), authorCheck);
     }

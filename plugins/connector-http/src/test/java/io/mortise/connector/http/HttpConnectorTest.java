@@ -128,7 +128,7 @@ class HttpConnectorTest {
     @Test
     void usesALoginInTheUrlAndShowsNoSecretOfIt() throws Exception {
         String url = receiver.url().replace("://", "://me:p%40ss4711@") + "?token=t0ken4711";
-        String masked = url.replace("p%40ss4711", "***").replace("t0ken4711", "***");
+        String masked = url.replace("p%40ss4711", "***").replaceFirst("(:\\d+)[/?].*", "$1/***");
         String change = "{\"settings\": {\"url\": \"%s\"}}";
         broker.connector(
                 "inline",
@@ -190,8 +190,8 @@ class HttpConnectorTest {
                 () -> broker.status("keyed").path("rejected").asInt() == 1,
                 () -> "one is rejected");
         assertThat(broker.request("GET", "/connectors/keyed", null).toString())
-                .contains("north", "422: asked with ***")
-                .doesNotContain("t0ken4711", "k3y0815");
+                .contains("422: asked with ***")
+                .doesNotContain("t0ken4711", "k3y0815", "north");
         assertThatThrownBy(
                         () ->
                                 broker.connector(

@@ -257,6 +257,7 @@ final class LinkWork implements LinkTasks.Copy {
         long beforeNanos = nanoTime();
         List<SourceRecord> records = thread.poll(task::poll);
         List<Span> spans = thread.call(task::spans);
+        group.checkAuthor();
         thread.call(() -> write(records, spans));
         counts.written(records.size());
         thread.call(() -> groups.follow(task, logs));

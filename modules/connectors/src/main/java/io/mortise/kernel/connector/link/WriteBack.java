@@ -192,6 +192,7 @@ final class WriteBack {
     private int copy(List<Part> parts) throws Exception {
         List<SinkRecord> records = parts.stream().flatMap(it -> it.records.stream()).toList();
         if (!records.isEmpty()) {
+            group.checkAuthor();
             try {
                 storePairs(parts, remote.write(records));
             } catch (RefusedWriteException e) {

@@ -117,6 +117,9 @@ public final class ConnectorSettings {
     private static final Pattern AUTHORIZATION =
             Pattern.compile("(?i)(?:Bearer|Basic|Token|ApiKey) +(\\S+)");
 
+    /** Matches the names of settings whose URL may be that of a webhook. */
+    private static final Pattern WEBHOOK = Pattern.compile("(?i)url|.*hook.*");
+
     private static final String STARS =
             "contains the placeholder of a masked secret: write the secret itself, or a reference"
                     + " to it";
@@ -179,7 +182,7 @@ public final class ConnectorSettings {
         SecretReferences.Resolved resolved = secrets.resolve(given);
         List<Setting> known = of(connector);
         var names = new SettingNames(withFormatSecrets(known));
-        Redaction redaction = redaction(names, resolved);
+        Redaction redaction = redaction(names, given, resolved);
         SettingsCheck.Result result =
                 SettingsCheck.check(known, resolved.values(), resolved.concealed());
         SettingNames common = new SettingNames(ofBroker(connector));
@@ -236,8 +239,18 @@ public final class ConnectorSettings {
         return Stream.concat(known.stream(), ConversionSettings.SECRETS.stream()).toList();
     }
 
-    private static Redaction redaction(SettingNames names, SecretReferences.Resolved resolved) {
+    private static Redaction redaction(
+            SettingNames names, Map<String, String> given, SecretReferences.Resolved resolved) {
         Map<String, String> shown = new HashMap<>();
+        given.forEach(
+                (name, value) -> {
+                    String target =
+                            WEBHOOK.matcher(name).matches() ? SecretMask.requestTarget(value) : "";
+                    if (!target.isEmpty()) {
+                        shown.put(value, SecretMask.maskWebhook(value));
+                        shown.put(target, "/" + HIDDEN);
+                    }
+                });
         for (Map.Entry<String, String> setting : resolved.values().entrySet()) {
             if (names.isSecret(setting.getKey())) {
                 shown.put(setting.getValue(), HIDDEN);
@@ -265,7 +278,9 @@ public final class ConnectorSettings {
 
     /** Returns true if a given value is the masked form of a stored one, which then stays. */
     public static boolean standsFor(String given, String stored) {
-        return given.equals(HIDDEN) || given.equals(SecretMask.mask(stored));
+        return given.equals(HIDDEN)
+                || given.equals(SecretMask.mask(stored))
+                || given.equals(SecretMask.maskWebhook(stored));
     }
 
     /**
@@ -284,8 +299,14 @@ public final class ConnectorSettings {
                 (name, value) -> {
                     boolean secret = connector == null || names.isSecret(name);
                     boolean hidden = secret && !SecretSyntax.isReference(value);
-                    shown.put(name, hidden ? HIDDEN : SecretMask.mask(value));
+                    shown.put(name, hidden ? HIDDEN : masked(name, value));
                 });
         return shown;
+    }
+
+    private static String masked(String name, String value) {
+        return WEBHOOK.matcher(name).matches()
+                ? SecretMask.maskWebhook(value)
+                : SecretMask.mask(value);
     }
 }

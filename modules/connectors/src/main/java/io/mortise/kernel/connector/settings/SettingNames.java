@@ -23,7 +23,7 @@ final class SettingNames {
     /** Matches the members of a family that hold credentials, such as {@code header.api-key}. */
     private static final Pattern CREDENTIAL =
             Pattern.compile(
-                    "(password|passphrase|secret|token|credentials?|authorization|cookie|-auth|-key|api.?key)$",
+                    "(password|passphrase|secret|token|credentials?|authorization|cookie|-auth|-key|(api|access|private|secret|keystore).?key|pwd|user\\.info)$",
                     Pattern.CASE_INSENSITIVE);
 
     private static final String POSITIONS = "the broker keeps positions: leave it out";

@@ -54,7 +54,7 @@ public final class HttpSink implements SinkConnector {
                 Setting.text("content.type", "Content-Type header")
                         .orElse("application/json")
                         .in(REQUEST),
-                Setting.text("header.*", "a header to add to each request").in(REQUEST),
+                Setting.text("header.*", "a header to add to each request").hidden().in(REQUEST),
                 Setting.integer("timeout.ms", "maximum time to wait for a response")
                         .between(1, 600_000)
                         .orElse("30000")

@@ -14,6 +14,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.spi.admin.Administration.Request;
 import io.mortise.tests.login.QuickPasswords;
@@ -42,13 +43,16 @@ final class DefinitionsFileTest {
     @TempDir private Path folder;
 
     private AmqpBroker start(String definitions) throws Exception {
+        return AmqpBroker.start(builder(definitions, "additive"));
+    }
+
+    private EmbeddedBroker.Builder builder(String definitions, String usersFile) throws Exception {
         Path file = Files.writeString(folder.resolve("definitions.json"), definitions);
-        return AmqpBroker.start(
-                EmbeddedBroker.builder(folder.resolve("data"))
-                        .plugins("protocol-amqp", "auth-builtin", "storage-segment")
-                        .config(
-                                "security: {anonymous: false}\nplugins: {%s, protocol-amqp: {definitionsFile: '%s'}}"
-                                        .formatted(QuickPasswords.SETTING, file)));
+        return EmbeddedBroker.builder(folder.resolve("data"))
+                .plugins("protocol-amqp", "auth-builtin", "storage-segment")
+                .config(
+                        "security: {anonymous: false, usersFile: %s}\nplugins: {%s, protocol-amqp: {definitionsFile: '%s'}}"
+                                .formatted(usersFile, QuickPasswords.SETTING, file));
     }
 
     private static Connection connect(AmqpBroker broker) throws Exception {
@@ -82,19 +86,44 @@ final class DefinitionsFileTest {
     }
 
     @Test
-    void deletingAUserWarnsThatTheFileMayBringItBack() throws Exception {
+    void aRestartRestoresNoUserUntilItsEntryIsEdited() throws Exception {
         try (AmqpBroker broker = start(DEFINITIONS)) {
-            var request =
-                    new Request(
-                            "DELETE",
-                            "/api/v1/users/ann",
-                            Map.of("keepRules", "true"),
-                            null,
-                            new byte[0]);
-            var response =
-                    broker.broker().administration().handle(request).toCompletableFuture().join();
-            assertThat(response.body()).asString().contains("warning", "definitionsFile");
+            assertThat(deleteAnn(broker)).doesNotContain("warning");
         }
+        try (AmqpBroker broker = start(DEFINITIONS.replace("billing", "mailing"))) {
+            assertThatThrownBy(() -> connect(broker))
+                    .isInstanceOf(AuthenticationFailureException.class);
+        }
+        try (AmqpBroker broker = start(DEFINITIONS.replace("[]", "[\"management\"]"))) {
+            connect(broker).close();
+        }
+    }
+
+    @Test
+    void anAuthoritativeUsersFileKeepsTheUsersOfTheDefinitions() throws Exception {
+        UsersFile users =
+                UsersFile.read("users.yaml", "users: [{name: bob, password: bob-secret}]");
+        for (int i = 0; i < 2; i++) {
+            try (AmqpBroker broker =
+                    AmqpBroker.start(builder(DEFINITIONS, "authoritative").users(users))) {
+                connect(broker).close();
+                assertThat(deleteAnn(broker)).contains("warning", "definitionsFile");
+            }
+        }
+    }
+
+    private static String deleteAnn(AmqpBroker broker) {
+        var request =
+                new Request(
+                        "DELETE",
+                        "/api/v1/users/ann",
+                        Map.of("keepRules", "true"),
+                        null,
+                        new byte[0]);
+        var response =
+                broker.broker().administration().handle(request).toCompletableFuture().join();
+        assertThat(response.status()).isEqualTo(200);
+        return new String(response.body(), UTF_8);
     }
 
     @ParameterizedTest

@@ -75,6 +75,7 @@ final class TenantStateTest {
                             "SuppliedAccess",
                             "ClusterDefinitions",
                             "GlobalParameters",
+                            "ImportedAccess",
                             "Installer",
                             "PoolDefinition",
                             "RemoteClaims",

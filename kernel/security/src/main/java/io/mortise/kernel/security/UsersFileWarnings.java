@@ -29,11 +29,13 @@ public final class UsersFileWarnings {
 
     /**
      * @param file returns the current users.yaml, or null if there is none
-     * @param importsDefinitions whether the AMQP plugin imports users and rules at each start
+     * @param importsDefinitions whether the AMQP plugin has a definitions file, whose users and
+     *     rules return at each start if users.yaml is authoritative
      */
     public UsersFileWarnings(
             Supplier<@Nullable UsersFile> file, UsersFileMode mode, boolean importsDefinitions) {
-        this.definitionsWarning = importsDefinitions ? DEFINITIONS : null;
+        this.definitionsWarning =
+                importsDefinitions && mode == UsersFileMode.AUTHORITATIVE ? DEFINITIONS : null;
         this.file = file;
         this.mode = mode;
     }

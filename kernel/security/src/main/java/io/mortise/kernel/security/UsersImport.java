@@ -7,6 +7,7 @@ import io.mortise.kernel.config.UsersFile.NewUser;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.security.ImportChanges.UserUpdate;
 import io.mortise.kernel.security.SecretComparison.Match;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /**
  * Applies users.yaml to the metadata. The methods block until their changes are committed. They
@@ -42,6 +44,7 @@ import java.util.function.Function;
 public final class UsersImport {
     private static final Logger LOG = LoggerFactory.getLogger(UsersImport.class);
     private static final int MAX_LOGGED_PER_KIND = 100;
+    private static final int REMOVALS_PER_COMMAND = 500;
 
     /**
      * A temporary rule that keeps access control active, because a broker without any user or rule
@@ -135,6 +138,29 @@ public final class UsersImport {
                 differences.extraUsers().stream().map(UsersImport::principal).toList();
         apply(new ImportChanges(updates, extraUsers, file.rules(), differences.extraRules()));
         SuppliedAccess.NONE.store(metadata);
+        forgetDefinitionsFile();
+    }
+
+    /**
+     * Makes protocol-amqp import the users of its {@code definitionsFile} again, because they have
+     * just been removed. It otherwise skips the entries that it has recorded.
+     */
+    private void forgetDefinitionsFile() {
+        List<MetadataRecord> removals = new ArrayList<>();
+        metadata.image()
+                .definitions()
+                .forEach(
+                        (key, _) -> {
+                            if (key.plugin().equals("protocol-amqp")
+                                    && key.name().startsWith("imported/")) {
+                                removals.add(
+                                        new MetadataRecord.DefinitionRemoved(
+                                                key.plugin(), key.name()));
+                            }
+                        });
+        removals.stream()
+                .gather(Gatherers.windowFixed(REMOVALS_PER_COMMAND))
+                .forEach(it -> Stages.join(metadata.change(_ -> Metadata.Change.of(it))));
     }
 
     /** Adds the missing users and rules, and records nothing. */

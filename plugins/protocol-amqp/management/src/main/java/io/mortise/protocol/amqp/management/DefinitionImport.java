@@ -30,15 +30,19 @@ final class DefinitionImport {
 
     Object all(Call call) {
         call.need(Tag.ADMINISTRATOR);
-        Fields definitions = definitions(call);
-        ImportPlan plan = new ImportPlan(inside, call.caller(), null);
+        all(call.caller(), definitions(call));
+        return Answer.NO_CONTENT;
+    }
+
+    /** Imports the definitions of all virtual hosts for a caller who may do that. */
+    void all(Caller caller, Fields definitions) {
+        ImportPlan plan = new ImportPlan(inside, caller, null);
         plan.hosts(definitions);
         plan.globalParameters(definitions);
         plan.declarations(definitions);
         plan.users(definitions);
         plan.permissions(definitions);
         plan.run();
-        return Answer.NO_CONTENT;
     }
 
     /**
@@ -59,7 +63,7 @@ final class DefinitionImport {
         return parse(Arrays.copyOfRange(call.content(), start, to));
     }
 
-    private static Fields parse(byte[] json) {
+    static Fields parse(byte[] json) {
         if (new String(json, ISO_8859_1).isBlank()) {
             throw ApiException.badRequest("the definitions are empty");
         }

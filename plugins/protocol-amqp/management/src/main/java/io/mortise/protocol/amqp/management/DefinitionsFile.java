@@ -18,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -47,8 +46,12 @@ public final class DefinitionsFile {
                             loop,
                             inside.broker().security(),
                             inside.hosts());
+            var imported = new ImportedAccess(inside.context().definitions(), inside.access());
             new DefinitionImport(inside)
-                    .all(new Call(caller, Map.of(), Map.of(), null, content, -1));
+                    .all(caller, imported.withoutUnchanged(DefinitionImport.parse(content)));
+            if (inside.broker().featureLevel() >= ImportedAccess.FEATURE_LEVEL) {
+                imported.commit();
+            }
         } catch (ApiException invalid) {
             throw refusal(file, String.valueOf(invalid.getMessage()));
         } finally {

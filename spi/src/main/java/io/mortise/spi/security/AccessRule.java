@@ -42,7 +42,8 @@ public record AccessRule(
 
     /**
      * A placeholder for the user's name, which matches that name as text. A rule that allows does
-     * not apply to anonymous clients, or to names that would span levels or act as a wildcard.
+     * not apply to anonymous clients, or to names that would span levels, act as a wildcard, or
+     * contain the separator that follows the placeholder in a prefix.
      */
     public static final String USER_NAME = "{user}";
 

@@ -42,7 +42,16 @@ public final class RuleValidator {
                     + "' matches no client: write an address, a network such as 10.1.0.0/16 or"
                     + " fd00::/8, or '*'";
         }
-        return rule.patternType() == PatternType.REGEX ? null : patternFault(rule);
+        return rule.patternType() == PatternType.REGEX ? regexFault(rule) : patternFault(rule);
+    }
+
+    private static @Nullable String regexFault(AccessRule rule) {
+        return rule.effect() == AccessRule.Effect.ALLOW
+                        && rule.refersToUserName()
+                        && "".equals(UserNameBoundary.separator(PatternType.REGEX, rule.pattern()))
+                ? "pattern '%s' would also match the names of other users that contain this user's name: begin it with '^', and follow {user} with '$' or a separator"
+                        .formatted(rule.pattern())
+                : null;
     }
 
     private static @Nullable String patternFault(AccessRule rule) {

@@ -59,4 +59,10 @@ class RuleValidatorTest {
                         Operation.ALL),
                 true);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{user}", "{user}$", "^a/{user}", "^{user}.*"})
+    void aRegularExpressionMustDelimitTheUserName(String pattern) {
+        assertThat(fault(ResourceType.QUEUE, PatternType.REGEX, pattern)).contains("other users");
+    }
 }

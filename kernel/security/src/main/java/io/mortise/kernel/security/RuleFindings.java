@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.config.UserNameBoundary;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
@@ -9,11 +10,13 @@ import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Names the stored rules that an operator should review before data of 0.9.0 is upgraded. */
 public final class RuleFindings {
@@ -24,7 +27,7 @@ public final class RuleFindings {
     /** Returns one sentence for each finding, in their sorted order. */
     public static List<String> of(MetadataImage image) {
         return image.rules().values().stream()
-                .map(it -> finding(image, it))
+                .flatMap(it -> Stream.of(finding(image, it), overlap(image, it)))
                 .filter(Objects::nonNull)
                 .distinct()
                 .sorted()
@@ -53,6 +56,32 @@ public final class RuleFindings {
         return namesOneUser && image.usersNamed(name).isEmpty()
                 ? principal + " has rules, but is not stored: the next user of that name gets them"
                 : null;
+    }
+
+    private static @Nullable String overlap(MetadataImage image, AccessRule rule) {
+        String separator = UserPlaceholder.separator(rule);
+        if (rule.effect() == Effect.DENY || separator == null || separator.contains("/")) {
+            return null;
+        }
+        String subject =
+                "the pattern '%s' of tenant '%s' will allow nothing"
+                        .formatted(rule.pattern(), rule.tenant());
+        if (separator.isEmpty()) {
+            return subject + ", because it does not delimit {user}";
+        }
+        List<String> stored =
+                image.users().values().stream()
+                        .filter(it -> it.tenant().equals(rule.tenant()))
+                        .map(StoredUser::name)
+                        .filter(it -> !UserNameBoundary.delimits(separator, it))
+                        .sorted()
+                        .limit(MAX_FINDINGS)
+                        .toList();
+        return "%s to users whose names contain '%s'%s"
+                .formatted(
+                        subject,
+                        separator,
+                        stored.isEmpty() ? "" : ": " + String.join(", ", stored));
     }
 
     private static boolean deniesPartOfTopic(AccessRule rule) {

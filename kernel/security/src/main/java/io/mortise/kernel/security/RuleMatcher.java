@@ -34,6 +34,7 @@ final class RuleMatcher {
      * @param hosts null if {@code host} is neither an address nor a network
      * @param regex the compiled pattern for {@link PatternType#REGEX}, otherwise null
      * @param personal whether the text has the placeholder for the user's name
+     * @param separator see {@link UserPlaceholder#separator}
      */
     private record Pattern(
             String host,
@@ -43,7 +44,8 @@ final class RuleMatcher {
             java.util.regex.@Nullable Pattern regex,
             int operations,
             Effect effect,
-            boolean personal) {
+            boolean personal,
+            @Nullable String separator) {
         boolean isFor(String peer) {
             return host.equals(ANY) || host.equals(peer) || (hosts != null && hosts.contains(peer));
         }
@@ -96,7 +98,8 @@ final class RuleMatcher {
                                 regex(rule),
                                 operations,
                                 rule.effect(),
-                                personal));
+                                personal,
+                                UserPlaceholder.separator(rule)));
             } else if (rule.pattern().equals(ANY)) {
                 every |= operations;
             } else {
@@ -147,7 +150,7 @@ final class RuleMatcher {
 
     private static boolean matches(
             Pattern pattern, Principal user, @Nullable Client client, String name, int slash) {
-        if (pattern.personal && !UserPlaceholder.applies(pattern.effect, user)) {
+        if (pattern.personal && !UserPlaceholder.applies(pattern.effect, pattern.separator, user)) {
             return false;
         }
         String text =

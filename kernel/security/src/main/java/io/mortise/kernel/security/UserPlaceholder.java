@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.config.UserNameBoundary;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.AccessRule.PatternType;
@@ -22,10 +23,23 @@ final class UserPlaceholder {
     /**
      * Returns true if a rule with the placeholder applies to the user. A denial always does. A
      * permission needs a name that stays within one level and is neither a wildcard nor a reserved
-     * topic.
+     * topic. It must not contain the separator either, or the rule would give the same names to two
+     * users.
+     *
+     * @param separator the rule's {@link #separator}
      */
-    static boolean applies(Effect effect, Principal user) {
-        return effect == Effect.DENY || (!user.anonymous() && isOneLevel(user.name()));
+    static boolean applies(Effect effect, @Nullable String separator, Principal user) {
+        return effect == Effect.DENY
+                || (!user.anonymous()
+                        && isOneLevel(user.name())
+                        && UserNameBoundary.delimits(separator, user.name()));
+    }
+
+    /** See {@link UserNameBoundary#separator}. */
+    static @Nullable String separator(AccessRule rule) {
+        return rule.refersToUserName()
+                ? UserNameBoundary.separator(rule.patternType(), rule.pattern())
+                : null;
     }
 
     private static boolean isOneLevel(String name) {
@@ -45,7 +59,7 @@ final class UserPlaceholder {
     static @Nullable AccessRule resolve(AccessRule rule, Principal user) {
         if (!rule.refersToUserName()) {
             return rule;
-        } else if (!applies(rule.effect(), user)) {
+        } else if (!applies(rule.effect(), separator(rule), user)) {
             return null;
         } else if (rule.patternType() == PatternType.REGEX || !isOneLevel(user.name())) {
             return opaque(rule, user);

@@ -19,6 +19,7 @@ import io.mortise.spi.security.Principal;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
@@ -111,5 +112,51 @@ class UserPlaceholderTest extends SecurityFixture {
                 .contains("plant/ann/#", "ann", "inbox/ann/")
                 .doesNotContainAnyElementsOf(
                         security.readRules(BOB).stream().map(AccessRule::pattern).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREFIX, {user}-", "REGEX, ^{user}-.*", "REGEX, ^{user}\\-"})
+    void twoUsersNeverShareANameByOneRule(AccessRule.PatternType type, String pattern) {
+        user("press", "x");
+        user("press-7", "x");
+        rule(ALLOW, "User:*", type, pattern, READ);
+
+        assertThat(may(named("press"), READ, "press-7-state")).isTrue();
+        assertThat(may(named("press-7"), READ, "press-7-state")).isFalse();
+        assertThat(security.readRules(named("press-7"))).isEmpty();
+        assertThat(RuleFindings.of(metadata.image()))
+                .singleElement()
+                .asString()
+                .endsWith("whose names contain '-': press-7");
+    }
+
+    @Test
+    void aRuleThatDoesNotDelimitTheNameAllowsNothing() {
+        rule(ALLOW, "User:*", REGEX, "^{user}.*", READ);
+
+        assertThat(may(ANN, READ, "anna")).isFalse();
+        assertThat(RuleFindings.of(metadata.image()))
+                .singleElement()
+                .asString()
+                .contains("does not delimit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PREFIX, {user}-in/",
+        "PREFIX, {user}-i",
+        "LITERAL, {user}-in",
+        "REGEX, ^{user}-in$",
+        "REGEX, ^{user}(-in)?$"
+    })
+    void aNameMayContainAPartOfTheSeparator(AccessRule.PatternType type, String pattern) {
+        rule(ALLOW, "User:*", type, pattern, READ);
+
+        assertThat(
+                        may(
+                                named("press-7"),
+                                READ,
+                                pattern.endsWith("/") ? "press-7-in/a" : "press-7-in"))
+                .isTrue();
     }
 }

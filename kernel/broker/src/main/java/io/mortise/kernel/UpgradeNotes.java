@@ -37,6 +37,7 @@ final class UpgradeNotes {
         lines.add(data + " is of an earlier release. Read the upgrade steps in CHANGELOG.md");
         try {
             MetadataImage image = StoredImage.read(files);
+            lines.addAll(LoginNotes.of(config, image));
             lines.addAll(RuleFindings.of(image));
             lines.addAll(ConnectorNotes.of(image));
         } catch (IOException | RuntimeException unreadable) {

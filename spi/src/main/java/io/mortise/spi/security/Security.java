@@ -23,10 +23,10 @@ public interface Security {
      * Authenticates a client. Hashing and I/O do not run on the caller's thread.
      *
      * <p>The result is current when the callback receives it: if the user is revoked in the
-     * meantime, the credentials are checked again. If the broker admits clients without
-     * credentials, it also admits a client with an unknown user name, as {@link
-     * Principal#ANONYMOUS}. After many refusals for one address, further refusals may be delayed by
-     * a few seconds.
+     * meantime, the credentials are checked again. If the broker admits clients without credentials
+     * and has neither users nor external logins, it also admits a client with an unknown user name,
+     * as {@link Principal#ANONYMOUS}. After many refusals for one address, further refusals may be
+     * delayed by a few seconds.
      *
      * @param executor runs the callback; usually the connection's event loop
      */
@@ -116,7 +116,7 @@ public interface Security {
      * the node's image of the metadata and does not block.
      *
      * <p>Deny rules take precedence. A request that matches no rule is denied, except that
-     * everything is allowed while the broker has neither users nor rules.
+     * everything is allowed while the broker has no user, rule or external login.
      *
      * @param name the name of the resource. For an address within a topic, this is the whole
      *     address with {@code /} between the segments

@@ -136,7 +136,7 @@ final class TenantOwner implements AutoCloseable {
                 200,
                 "PUT /users/" + user.name() + "?tenant=" + user.tenant(),
                 "{'credential': '%s', 'signingSecret': '%s', %s}"
-                        .formatted(credential(user.secret()), user.secret(), settings));
+                        .formatted(credential(user.secret()), user.signingSecret(), settings));
         return user;
     }
 

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.AuthenticationFailureException;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
@@ -101,11 +102,8 @@ class ManagementUsersTest {
         boss.expect(204, "DELETE", "permissions/%2F/ann", "");
         boss.expect(404, "GET", "permissions/%2F/ann", "");
         boss.expect(204, "DELETE", "users/ann", "");
-        try (Connection nobody = connect("ann", "/")) {
-            Channel channel = nobody.createChannel();
-            assertThatThrownBy(() -> channel.basicGet("ann-1", true))
-                    .hasStackTraceContaining("refused for user 'ANONYMOUS'");
-        }
+        assertThatThrownBy(() -> connect("ann", "/"))
+                .isInstanceOf(AuthenticationFailureException.class);
     }
 
     @Test

@@ -129,9 +129,10 @@ class AccessTest {
     }
 
     @Test
-    void aNameThatNobodyHasIsAsGoodAsNone() throws Exception {
+    void anUnknownNameIsRefused() {
         try (Admin admin = Admin.create(login("stranger", "guess"))) {
-            assertThat(admin.listTopics().names().get()).isEmpty();
+            assertThatThrownBy(() -> admin.listTopics().names().get())
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 
@@ -233,10 +234,9 @@ class AccessTest {
             Await.until(
                     "its connection is closed",
                     () -> metric(producer, "connection-close-total") > 0);
-            // The name is nobody's now.
             try (var again = producer("carol", "first")) {
                 assertThatThrownBy(() -> again.send(new ProducerRecord<>("open", "k", "x")).get())
-                        .hasCauseInstanceOf(TopicAuthorizationException.class);
+                        .hasCauseInstanceOf(SaslAuthenticationException.class);
             }
             producer.close(Duration.ZERO);
             assertThatThrownBy(tooLate::get).isInstanceOf(ExecutionException.class);

@@ -14,6 +14,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.tests.listener.Certificates;
 import io.mortise.tests.listener.Programs;
+import io.mortise.tests.tenants.Account;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -105,6 +106,11 @@ class ClientOriginTest {
                                 "protocol-amqp",
                                 "admin-http")
                         .start();
+        Account.asOwner(
+                broker,
+                200,
+                "POST /rules",
+                "{'principal': 'User:*', 'resource': 'all', 'pattern': '*'}");
         install("near", "Authenticator");
         install("far", "ExternalAuthenticator");
     }

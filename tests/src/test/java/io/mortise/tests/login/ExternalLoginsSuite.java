@@ -224,7 +224,7 @@ abstract class ExternalLoginsSuite {
     }
 
     @Test
-    void wrongAndEmptyPasswordsAreRefusedAndUnknownNamesAreAnonymous() throws Exception {
+    void wrongAndEmptyPasswordsAndUnknownNamesAreRefused() throws Exception {
         addUser("eve", "default");
         assertRefused("eve", "wrong", Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD, 401);
         try (var producer = kafka("eve", "wrong")) {
@@ -232,10 +232,7 @@ abstract class ExternalLoginsSuite {
                     .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
         assertThatThrownBy(() -> mqtt("eve", "")).isInstanceOf(Mqtt5ConnAckException.class);
-        try (MqttUser stranger = mqtt("nobody", PASSWORD)) {
-            assertThat(stranger.mayWrite("news")).isTrue();
-            assertThat(stranger.mayWrite("orders")).isFalse();
-        }
+        assertRefused("nobody", PASSWORD, Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD, 401);
     }
 
     @Test

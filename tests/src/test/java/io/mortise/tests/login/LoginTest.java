@@ -53,11 +53,9 @@ class LoginTest {
             String body = "{'token': '" + notice.replaceAll(".*#token=(\\S+).*", "$1") + "'}";
             JsonNode login = first.call(200, "", "POST /login", body);
             assertThat(login.path("owner").asBoolean()).isTrue();
-            assertThat(
-                            first.call(200, login.path("session").asText(), "GET /users")
-                                    .path("open")
-                                    .asBoolean())
-                    .isTrue();
+            String session = login.path("session").asText();
+            assertThat(first.call(200, session, "GET /users").required("users")).isEmpty();
+            assertThat(first.call(200, session, "GET /rules").required("rules")).isEmpty();
             assertThat(first.call(401, "", "POST /login", body).toString())
                     .contains("mortise console");
         }

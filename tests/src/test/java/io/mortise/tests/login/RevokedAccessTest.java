@@ -15,10 +15,12 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.testing.CapturedLog;
+import io.mortise.tests.plugin.Tokens;
 import io.mortise.tests.smoke.LogLines;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Access that the operator takes away is gone, as MQTT clients see it. */
 final class RevokedAccessTest {
@@ -76,13 +79,15 @@ final class RevokedAccessTest {
             broker.close();
             broker = null;
         }
-        Files.writeString(folder.resolve("mortise.yaml"), QuickPasswords.CONFIG + config);
+        Files.writeString(
+                folder.resolve("mortise.yaml"),
+                config.startsWith("plugins:") ? config : QuickPasswords.CONFIG + config);
         Files.writeString(folder.resolve("users.yaml"), users);
         var conf = new ConfigDirectory(folder, environment);
         UsersFile file = conf.users();
         broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
-                        .plugins("storage-segment", "auth-builtin", "protocol-mqtt")
+                        .plugins("storage-segment", "auth-builtin", "auth-jwt", "protocol-mqtt")
                         .config(conf)
                         .users(file)
                         .start();
@@ -150,7 +155,7 @@ final class RevokedAccessTest {
         assertThat(publish("ann:old", "factory/a")).isEqualTo("login refused");
         assertThat(publish("ann:new", "factory/a")).isEqualTo("published");
         assertThat(publish("ann:new", "hr/a")).isEqualTo("publish refused");
-        assertThat(publish("bob:bob-secret", "hr/a")).isEqualTo("publish refused");
+        assertThat(publish("bob:bob-secret", "factory/a")).isEqualTo("login refused");
         assertThat(command("user list")).doesNotContain("bob", "eve");
         assertThat(command("acl list")).hasLineCount(2);
         log.await("Set the secrets of user 'ann'");
@@ -340,5 +345,39 @@ final class RevokedAccessTest {
         }
 
         assertThat(publish("ann:" + password, "factory/line1/temp")).isEqualTo("published");
+    }
+
+    @Test
+    void aPasswordNeverBecomesTheUnhashedSigningSecret() throws Exception {
+        restart("", FEWER_USERS);
+        assertThat(putAnn("{'signingSecret': 'old'}")).isEqualTo(400);
+        assertThat(putAnn("{'signingSecret': 'new', 'password': 'new'}")).isEqualTo(400);
+        assertThat(putAnn("{'signingSecret': 'signs'}")).isEqualTo(200);
+        assertThat(putAnn("{'password': 'signs'}")).isEqualTo(400);
+        assertThat(publish("ann:old", "factory/a")).isEqualTo("published");
+        assertThat(putAnn("{'password': 'signs', 'signingSecret': null}")).isEqualTo(200);
+    }
+
+    @Test
+    void anExternalLoginAllowsNothingWithoutARule() throws Exception {
+        restart("plugins: {auth-jwt: {secret: '%s'}}".formatted(Tokens.SECRET), "users: []");
+        String login = "eve:" + Tokens.token("eve", 3_600);
+        assertThat(publish(login, "hr/a")).isEqualTo("publish refused");
+        assertThat(publish("", "hr/a")).isEqualTo("publish refused");
+        assertThat(publish("eve:no-token", "hr/a")).isEqualTo("login refused");
+
+        command("acl add --user eve hr");
+        assertThat(publish(login, "hr/a")).isEqualTo("published");
+    }
+
+    private int putAnn(String body) {
+        byte[] json = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        var request = new Request("PUT", "/api/v1/users/ann", Map.of(), "application/json", json);
+        return Objects.requireNonNull(broker)
+                .administration()
+                .handle(request)
+                .toCompletableFuture()
+                .join()
+                .status();
     }
 }

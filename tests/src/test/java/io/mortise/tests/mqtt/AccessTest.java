@@ -124,13 +124,11 @@ class AccessTest {
                                                 Mqtt3ConnAckReturnCode.BAD_USER_NAME_OR_PASSWORD));
     }
 
-    /** Devices send what their firmware has, or what another broker wanted. */
     @Test
-    void aNameThatNobodyHasIsAsGoodAsNone() {
-        Mqtt5BlockingClient device = login("DVES_USER", "DVES_PASS");
-        assertThatThrownBy(() -> publish(device, "open/a", "denied"))
-                .isInstanceOf(Mqtt5PubAckException.class);
-        device.disconnect();
+    void anUnknownNameIsRefused() {
+        assertThatThrownBy(() -> login("DVES_USER", "DVES_PASS"))
+                .isInstanceOf(Mqtt5ConnAckException.class)
+                .hasMessageContaining("BAD_USER_NAME_OR_PASSWORD");
     }
 
     @Test

@@ -92,6 +92,7 @@ class PluginUpgradeTest {
                         .config(new ConfigDirectory(folder))
                         .bundles(bundles)
                         .start();
+        command("acl add --user ANONYMOUS --resource all *");
     }
 
     @AfterEach

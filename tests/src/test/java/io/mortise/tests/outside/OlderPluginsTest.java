@@ -16,6 +16,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.CapturedLog;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.tenants.Account;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +79,7 @@ class OlderPluginsTest {
                     List.of("my-storage", "my-files", "my-lines", "my-keys", "my-objects")) {
                 install(broker, release.resolve(plugin + ".jar"));
             }
+            allowEveryone(broker);
             Await.until(
                     "a backup in the store", () -> Files.exists(folder.resolve("bucket/backups")));
             StoredTopic.check(broker, "my-storage");
@@ -106,6 +108,7 @@ class OlderPluginsTest {
         var builder =
                 EmbeddedBroker.builder(folder.resolve("data")).bundles(bundles).config(SETTINGS);
         try (EmbeddedBroker broker = builder.start()) {
+            allowEveryone(broker);
             StoredTopic.check(broker, "my-storage");
             carriesToAFile(broker);
         }
@@ -138,6 +141,15 @@ class OlderPluginsTest {
             Await.until("the next record in the file", () -> text(file).endsWith("later\n"));
             assertThat(text(file)).isEqualTo(carried + "later\n");
         }
+    }
+
+    /** An authenticator of a third party ends open access. */
+    private static void allowEveryone(EmbeddedBroker broker) {
+        Account.asOwner(
+                broker,
+                200,
+                "POST /rules",
+                "{'principal': 'User:*', 'resource': 'all', 'pattern': '*'}");
     }
 
     /** Makes a plugin require a version of the SPI that the broker does not offer. */

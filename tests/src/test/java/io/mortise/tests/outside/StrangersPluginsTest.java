@@ -13,6 +13,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.tenants.Account;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,11 @@ class StrangersPluginsTest {
             }
             assertThat(broker.port("my-lines")).isPositive();
             if (ALL_KINDS) {
+                Account.asOwner(
+                        broker,
+                        200,
+                        "POST /rules",
+                        "{'principal': 'User:*', 'resource': 'all', 'pattern': '*'}");
                 StoredTopic.check(broker, "my-storage");
             }
             Await.until(

@@ -202,10 +202,11 @@ final class ImageTest {
         Image image = Image.of("MQTT only");
         image.mount("/sys/fs/cgroup/memory.max", (384 << 20) + "\n");
         image.mount("/run/secrets/admin", "from-a-file\n");
+        image.mount("/run/secrets/ann", "hers\n");
         image.mount(
                 "/etc/mortise/users.yaml",
                 """
-                users: [{name: ann, password: hers}]
+                users: [{name: ann, password: '${file:/run/secrets/ann}'}]
                 rules: [{principal: "User:ann", pattern: factory}]
                 """);
         Command.shell(

@@ -38,7 +38,7 @@ final class RocketMqKitClient implements ProtocolClient {
 
     RocketMqKitClient(InetSocketAddress address, @Nullable Login login) {
         this.address = address.getHostString() + ":" + address.getPort();
-        signer = login == null ? null : RocketClients.signing(login.user(), login.password());
+        signer = login == null ? null : RocketClients.signing(login.user(), login.signingSecret());
     }
 
     private void configure(ClientConfig client) {

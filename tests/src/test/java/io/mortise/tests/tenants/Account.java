@@ -43,8 +43,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A user with its clients for all protocols. Its password and its signing secret are its name and
- * "-secret". Bodies of requests are JSON with single quotes.
+ * A user with its clients for all protocols. Its password is its name and "-secret", and its
+ * signing secret its name and "-signing". Bodies of requests are JSON with single quotes.
  */
 public record Account(String name, String tenant) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -85,6 +85,10 @@ public record Account(String name, String tenant) {
         return name + "-secret";
     }
 
+    public String signingSecret() {
+        return name + "-signing";
+    }
+
     /** Stores the user with a role, which may be {@code none}. */
     Account create(EmbeddedBroker broker, String role) {
         asOwner(
@@ -94,7 +98,7 @@ public record Account(String name, String tenant) {
                 "{'password': '%s', 'signingSecret': '%s', 'role': %s}"
                         .formatted(
                                 secret(),
-                                secret(),
+                                signingSecret(),
                                 role.equals("none") ? "null" : "'" + role + "'"));
         return this;
     }
@@ -148,13 +152,13 @@ public record Account(String name, String tenant) {
 
     RocketClients rocketMq(EmbeddedBroker node) {
         return new RocketClients(
-                HOST + ":" + node.port("rocketmq"), RocketClients.signing(name, secret()));
+                HOST + ":" + node.port("rocketmq"), RocketClients.signing(name, signingSecret()));
     }
 
     /** Returns a signed request of RocketMQ's remoting protocol. */
     public RemotingCommand signed(int code, String fields, String body) {
         RemotingCommand request = WireClient.request(code, fields, body);
-        RocketClients.signing(name, secret()).doBeforeRequest("", request);
+        RocketClients.signing(name, signingSecret()).doBeforeRequest("", request);
         return request;
     }
 
@@ -162,7 +166,7 @@ public record Account(String name, String tenant) {
     RawClient grpc(EmbeddedBroker node) throws GeneralSecurityException {
         String time = "20260101T000000Z";
         Mac mac = Mac.getInstance("HmacSHA1");
-        mac.init(new SecretKeySpec(secret().getBytes(UTF_8), mac.getAlgorithm()));
+        mac.init(new SecretKeySpec(signingSecret().getBytes(UTF_8), mac.getAlgorithm()));
         String authorization =
                 "MQv2-HMAC-SHA1 Credential=%s, SignedHeaders=x-mq-date-time, Signature=%s"
                         .formatted(

@@ -122,9 +122,9 @@ class DeletedTenantLoginsTest {
     }
 
     @Test
-    void aDeletedVirtualHostRefusesLoginsWhileAccessControlIsActive() {
+    void aDeletedVirtualHostRefusesLoginsUntilItHasARule() {
         broker.broker().deleteTenantState(new TenantId("barn"));
-        connect("barn");
+        assertRefused("barn");
 
         addRule("default");
         assertRefused("barn");

@@ -33,8 +33,8 @@ class TenantsTest extends TenantFixture {
             users:
               - {name: twin, password: twin-secret, role: reader, tenant: east}
               - {name: twin, password: twin-secret, role: reader}
-              - {name: clash, password: clash-secret, signingSecret: clash-secret, tenant: east}
-              - {name: clash, password: clash-secret, signingSecret: clash-secret, tenant: west}
+              - {name: clash, password: clash-secret, signingSecret: clash-signing, tenant: east}
+              - {name: clash, password: clash-secret, signingSecret: clash-signing, tenant: west}
             """;
 
     @Override
@@ -141,7 +141,7 @@ class TenantsTest extends TenantFixture {
         assertThat(call(new Account("twin", "east"), 200, "GET", "/me", ""))
                 .contains("\"tenant\":\"default\"");
 
-        // The broker admits unknown names as anonymous, but not these.
+        // Neither user of this name is in the default tenant.
         var clash = new Account("clash", "east");
         assertThatThrownBy(() -> clash.mqtt(broker, "clash"))
                 .isInstanceOf(Mqtt5ConnAckException.class);

@@ -308,7 +308,8 @@ enum Transport {
                 .setEndpoints("127.0.0.1:" + node.port("rocketmq-grpc"))
                 .setRequestTimeout(Duration.ofSeconds(30))
                 .setCredentialProvider(
-                        new StaticSessionCredentialsProvider(account.name(), account.secret()))
+                        new StaticSessionCredentialsProvider(
+                                account.name(), account.signingSecret()))
                 .build();
     }
 }

@@ -58,6 +58,9 @@ final class UserValidation implements AdminHandler {
             result.check("credential", () -> checkCredential(call, name, body));
         }
         result.check(SIGNING_SECRET, () -> SecurityRoutes.givenSigningSecret(body));
+        if (result.isValid()) {
+            result.check(SIGNING_SECRET, () -> SigningSecretCheck.check(security, body, user));
+        }
         if (!body.texts("groups").isEmpty()) {
             result.check(
                     "groups",

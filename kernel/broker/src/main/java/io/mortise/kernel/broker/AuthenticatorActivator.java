@@ -45,6 +45,10 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
 
     @Override
     public ActivePlugin start(PluginScope scope, AuthenticatorProvider provider) throws Exception {
+        // This comes first, so that a plugin that fails to open does not leave the broker open.
+        if (!scope.descriptor().id().equals("auth-builtin")) {
+            security.expectExternalLogins();
+        }
         Authenticator authenticator =
                 provider.open(new HostedAuthenticatorContext(scope, environment, users, anonymous));
         if (mayNameUsersOfTenants(scope)) {

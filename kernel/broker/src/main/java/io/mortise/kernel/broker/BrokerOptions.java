@@ -109,7 +109,11 @@ record BrokerOptions(
         }
     }
 
-    /** Whoever may create connectors could send such a secret to itself, and log in with it. */
+    /**
+     * Refuses a users.yaml that reads a secret from a file or variable that connectors can read. A
+     * user with the right to create connectors could otherwise have one send another user's
+     * password to an external server.
+     */
     private void requireHiddenFromConnectors(UsersFile file) {
         List<String> prefixes = config.connectors().secretVariables();
         List<String> exposed =

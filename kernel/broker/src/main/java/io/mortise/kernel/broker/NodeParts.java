@@ -141,6 +141,9 @@ final class NodeParts {
                         environment.metrics().kernel(),
                         options.config().anonymous(),
                         new BackgroundThreads("mortise-login"));
+        if (ListenerGuard.hasCertificateLogins(options.config())) {
+            security.expectExternalLogins();
+        }
         node.alarms().add(AlarmKind.AUTHENTICATOR_UNAVAILABLE, () -> security.outages().stream());
         return closings.add(security, BrokerSecurity::close);
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.WholeFile;
 
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,29 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
     public @Nullable UsersFile users() throws ConfigException {
         Path users = path.resolve("users.yaml");
         String text = text(users);
-        return text == null ? null : UsersFile.read(users, text, environment);
+        if (text == null) {
+            return null;
+        }
+        var secrets = new SecretValues(users, environment);
+        UsersFile file = UsersFile.read(users, text, secrets);
+        if (secrets.hasInlineSecret()) {
+            requirePrivate(users);
+        }
+        return file;
+    }
+
+    private static void requirePrivate(Path file) throws ConfigException {
+        try {
+            if (FileExposure.isWorldReadable(file)) {
+                throw new ConfigException(
+                        ("%1$s has secrets, and every user of this machine can read it. Run 'chmod"
+                             + " o-rwx %1$s', mount it read-only in a container, or replace the"
+                             + " secrets with ${env:NAME} or ${file:PATH}")
+                                .formatted(file));
+            }
+        } catch (IOException e) {
+            throw new ConfigException("cannot check who can read " + file + ": " + e.getMessage());
+        }
     }
 
     private static @Nullable String text(Path file) throws ConfigException {

@@ -25,6 +25,7 @@ public final class SecretValues {
     private final Map<String, String> environment;
     private final Set<String> readVariables = new HashSet<>();
     private final Set<Path> readFiles = new HashSet<>();
+    private boolean hasInlineSecret;
 
     /**
      * Creates a resolver for the secrets of one file.
@@ -38,6 +39,11 @@ public final class SecretValues {
 
     Set<String> readVariables() {
         return readVariables;
+    }
+
+    /** Returns true if a secret that was read is written in the file itself. */
+    boolean hasInlineSecret() {
+        return hasInlineSecret;
     }
 
     Set<Path> readFiles() {
@@ -55,6 +61,7 @@ public final class SecretValues {
         if (fault != null) {
             throw section.fault(key, fault);
         }
+        hasInlineSecret |= secret == null;
         return secret == null ? value : secret;
     }
 

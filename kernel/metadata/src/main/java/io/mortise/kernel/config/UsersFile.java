@@ -122,8 +122,11 @@ public record UsersFile(
 
     static UsersFile read(Path file, String text, Map<String, String> environment)
             throws ConfigException {
+        return read(file, text, new SecretValues(file, environment));
+    }
+
+    static UsersFile read(Path file, String text, SecretValues secrets) throws ConfigException {
         Section root = new Section(file.toString(), "", Yaml.parse(file.toString(), text));
-        var secrets = new SecretValues(file, environment);
         List<NewUser> users = new ArrayList<>();
         List<AccessRule> rules = new ArrayList<>();
         Map<Principal, String> places = new HashMap<>();
@@ -158,6 +161,11 @@ public record UsersFile(
         if ((password == null) == (credential == null) && !signsOnly) {
             throw section.fault(
                     "name", "user '" + name + "' needs a password or a credential, and not both");
+        }
+        if (signingSecret != null && signingSecret.equals(password)) {
+            throw section.fault(
+                    "signingSecret",
+                    "must differ from the password, because it is stored unhashed");
         }
         try {
             StoredCredential.NONE.withSigningSecret(signingSecret);

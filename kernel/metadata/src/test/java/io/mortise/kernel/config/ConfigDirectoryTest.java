@@ -4,6 +4,7 @@ package io.mortise.kernel.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +13,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 
 final class ConfigDirectoryTest {
     private static final String YAML = "# größer\nnodeId: 7\n";
@@ -51,5 +54,30 @@ final class ConfigDirectoryTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(path + "/users.yaml")
                 .hasMessageNotContaining("Exception");
+    }
+
+    @Test
+    void refusesSecretsThatEveryUserCanRead() throws Exception {
+        Path users =
+                Files.writeString(path.resolve("users.yaml"), "users: [{name: a, password: b}]");
+        var conf = new ConfigDirectory(path, Map.of("B", "b"));
+        chmod(users, "rw-r--r--");
+        chmod(path, "rwx------");
+        assertThat(conf.users()).as("in a private folder").isNotNull();
+
+        chmod(path, "rwxr-xr-x");
+        assumeTrue(path.getParent().equals(Path.of("/tmp")), "another parent may be private");
+        assertThatThrownBy(conf::users).hasMessageContaining("chmod o-rwx " + users);
+
+        chmod(users, "rw-r-----");
+        assertThat(conf.users()).isNotNull();
+
+        Files.writeString(users, "users: [{name: a, password: '${env:B}'}]");
+        chmod(users, "rw-r--r--");
+        assertThat(conf.users()).as("with only references").isNotNull();
+    }
+
+    private static void chmod(Path file, String mode) throws Exception {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     }
 }

@@ -107,4 +107,10 @@ final class UsersFileTest {
     void otherPasswordsStayAsTheyAre(String password) throws Exception {
         assertThat(withPassword(password).password()).isEqualTo(password);
     }
+
+    @Test
+    void aSigningSecretMustDifferFromThePassword() {
+        assertThatThrownBy(() -> read("users: [{name: a, password: b, signingSecret: b}]"))
+                .hasMessageContaining("must differ from the password");
+    }
 }

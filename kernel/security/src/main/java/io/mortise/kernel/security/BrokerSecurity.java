@@ -89,6 +89,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private volatile BiConsumer<Executor, Runnable> whenCurrent = (_, login) -> login.run();
     private volatile Predicate<String> readOnlyTopics = _ -> false;
 
+    private volatile boolean hasExternalLogins;
+
     /** True once an external authenticator has run. Its users stay connected when it stops. */
     private volatile boolean mayHaveExternalUsers;
 
@@ -118,7 +120,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         this.chain = new AuthenticatorChain(scheduler, clock);
         this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
         this.copyFree = new CopyFreeTopics(metadata);
-        this.rules = new RuleBook(metadata.image(), copyFree);
+        this.rules = new RuleBook(metadata.image(), copyFree, () -> hasExternalLogins);
         this.entry = new TenantEntry(metadata, memberships, externalTenants, this, () -> rules);
         this.logins =
                 new Logins(
@@ -142,7 +144,6 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         metadata,
                         chain,
                         logins,
-                        anonymous,
                         (executor, login) -> whenCurrent.accept(executor, login));
         this.remembered = logins.remembered();
         this.following = metadata.onChange(new Follower());
@@ -176,6 +177,23 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      */
     public void refuseUnknownWhile(BooleanSupplier authenticatorFailed) {
         chain.incompleteWhile(authenticatorFailed);
+    }
+
+    /**
+     * Declares that users can log in who are not stored. Like the first stored user, that ends open
+     * access and the admission of unknown names. It lasts until the broker stops, so that a stopped
+     * or failed authenticator opens nothing.
+     */
+    public void expectExternalLogins() {
+        boolean wasOpen = isOpen();
+        hasExternalLogins = true;
+        logins.expectExternalLogins();
+        if (wasOpen) {
+            version.incrementAndGet();
+            LOG.info(
+                    "Access control is active because an external login is configured: clients may"
+                            + " do only what a rule allows (mortise acl add)");
+        }
     }
 
     /** Denies everyone the right to write to these topics and addresses, whatever the rules say. */
@@ -613,7 +631,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 before.users().isEmpty() != after.users().isEmpty()
                         || records.stream()
                                 .anyMatch(it -> it instanceof RulePut || it instanceof RuleRemoved);
-        RuleBook next = rulesChanged ? new RuleBook(after, copyFree) : rules;
+        RuleBook next =
+                rulesChanged ? new RuleBook(after, copyFree, () -> hasExternalLogins) : rules;
         long stamp = changing.writeLock();
         try {
             rules = next;
@@ -772,7 +791,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         return !metadata.image().users().isEmpty();
     }
 
-    /** Returns true if there is neither a user nor a rule, so that clients may do everything. */
+    /**
+     * Returns true if there is no user, rule or external login, so that clients may do everything.
+     */
     public boolean isOpen() {
         return rules.isOpen();
     }

@@ -39,6 +39,14 @@ public final class ListenerGuard {
         return null;
     }
 
+    /** Returns true if a listener logs in the users that its clients' certificates name. */
+    public static boolean hasCertificateLogins(BrokerConfig config) {
+        return config.listeners().values().stream()
+                .filter(ListenerConfig::enabled)
+                .map(ListenerConfig::tls)
+                .anyMatch(it -> it != null && it.login() != null);
+    }
+
     private static @Nullable Refusal check(
             BrokerConfig config, ListenerConfig listener, String address, boolean users) {
         try {

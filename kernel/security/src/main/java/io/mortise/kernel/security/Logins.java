@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.spi.Reason;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -51,6 +54,8 @@ final class Logins {
             deny(
                     Reason.NOT_READY,
                     "an authenticator has failed, so these credentials cannot be verified");
+    private static final Verdict WRONG =
+            deny(Reason.BAD_CREDENTIALS, "user name or password is wrong");
     private static final Verdict GONE = deny(Reason.NOT_READY, "the client has disconnected");
 
     /** Notified of each login that the chain accepts. */
@@ -77,6 +82,7 @@ final class Logins {
     private final Predicate<Principal> inDeletedTenant;
     private final LoginListener welcome;
     private final boolean anonymous;
+    private volatile boolean hasExternalLogins;
     private final AdmittedUsers admitted = new AdmittedUsers();
     private final AtomicInteger waiting = new AtomicInteger();
     private final Counter accepted;
@@ -132,6 +138,31 @@ final class Logins {
     private static Counter authentications(Metrics metrics, String outcome) {
         String help = "Authentication attempts with credentials, by outcome";
         return metrics.counter("mortise_security_authentications_total", help, "outcome", outcome);
+    }
+
+    void expectExternalLogins() {
+        hasExternalLogins = true;
+    }
+
+    /**
+     * Returns true if a client with an unknown name is admitted as anonymous. Many devices send a
+     * factory-default name, which is harmless until the broker has users. From then on, the name
+     * may be that of a removed or mistyped user, whose messages must not reach the topics of
+     * anonymous clients.
+     */
+    boolean admitsUnknownNames(MetadataImage image) {
+        return anonymous && !hasExternalLogins && image.users().isEmpty();
+    }
+
+    /**
+     * Returns true for what client libraries send if the application gives no login: empty values,
+     * or RabbitMQ's {@code guest}.
+     */
+    private static boolean isLibraryDefault(Credentials credentials) {
+        String name = Objects.requireNonNullElse(credentials.username(), "");
+        byte[] password = Objects.requireNonNullElse(credentials.password(), new byte[0]);
+        return (name.isEmpty() || name.equals("guest"))
+                && Arrays.equals(password, name.getBytes(UTF_8));
     }
 
     AdmittedUsers admitted() {
@@ -377,8 +408,9 @@ final class Logins {
             if (links.hasNext()) {
                 return continueChain();
             }
-            boolean open = judgedBy.users().isEmpty() && judgedBy.rules().isEmpty();
-            return anonymous && open && !chain.isIncomplete()
+            return admitsUnknownNames(judgedBy)
+                            && judgedBy.rules().isEmpty()
+                            && !chain.isIncomplete()
                     ? Verdict.accept(Principal.ANONYMOUS)
                     : deny(
                             Reason.NOT_READY,
@@ -463,16 +495,18 @@ final class Logins {
             return verdict.equals(Verdict.ABSTAIN) ? continueChain() : verdict;
         }
 
-        /**
-         * Handles credentials that no authenticator recognized. An unknown name may count as
-         * anonymous, because many devices send a leftover or factory-default user name.
-         */
+        /** Handles credentials that no authenticator recognized. */
         private Verdict unknown() {
             String name = credentials.username();
             if (!anonymous || (name != null && isUser(judgedBy, name))) {
-                return deny(Reason.BAD_CREDENTIALS, "user name or password is wrong");
+                return WRONG;
             }
-            return chain.isIncomplete() ? INCOMPLETE : Verdict.accept(Principal.ANONYMOUS);
+            if (chain.isIncomplete()) {
+                return INCOMPLETE;
+            }
+            return admitsUnknownNames(judgedBy) || isLibraryDefault(credentials)
+                    ? Verdict.accept(Principal.ANONYMOUS)
+                    : WRONG;
         }
 
         private void conclude(Verdict verdict) {

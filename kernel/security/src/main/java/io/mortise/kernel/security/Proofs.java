@@ -50,27 +50,25 @@ final class Proofs {
     private final MetadataUsers users;
     private final AuthenticatorChain chain;
     private final Logins logins;
-    private final boolean anonymous;
+
     private final BiConsumer<Executor, Runnable> whenCurrent;
     private final DecoyScramKeys decoys = new DecoyScramKeys();
 
     /**
      * Creates the service.
      *
-     * @param anonymous whether clients without credentials are accepted
      * @param whenCurrent runs a task once this node has the current metadata
      */
     Proofs(
             Metadata metadata,
             AuthenticatorChain chain,
             Logins logins,
-            boolean anonymous,
             BiConsumer<Executor, Runnable> whenCurrent) {
         this.metadata = metadata;
         this.users = new MetadataUsers(metadata);
         this.chain = chain;
         this.logins = logins;
-        this.anonymous = anonymous;
+
         this.whenCurrent = whenCurrent;
     }
 
@@ -110,8 +108,7 @@ final class Proofs {
     private Verdict judge(Principal user, byte[] signature, byte[] signed) {
         StoredCredential stored = stored(user);
         if (stored == null) {
-            boolean unknown = metadata.image().usersNamed(user.name()).isEmpty();
-            return anonymous && unknown
+            return logins.admitsUnknownNames(metadata.image())
                     ? Verdict.accept(Principal.ANONYMOUS)
                     : deny("there is no such user");
         } else if (!accepted()) {

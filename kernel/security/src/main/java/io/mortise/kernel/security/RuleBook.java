@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -202,13 +203,15 @@ final class RuleBook {
     }
 
     private final CopyFreeTopics copyFree;
-    private final boolean open;
+    private final boolean empty;
+    private final BooleanSupplier hasExternalLogins;
     private final boolean usesClientIds;
     private final Map<TenantId, Pages> pages = new HashMap<>();
 
-    RuleBook(MetadataImage image, CopyFreeTopics copyFree) {
+    RuleBook(MetadataImage image, CopyFreeTopics copyFree, BooleanSupplier hasExternalLogins) {
         this.copyFree = copyFree;
-        open = AccessInvariants.isOpen(image);
+        this.hasExternalLogins = hasExternalLogins;
+        empty = AccessInvariants.isOpen(image);
         usesClientIds =
                 image.rules().values().stream()
                         .anyMatch(
@@ -356,7 +359,7 @@ final class RuleBook {
                         .filter(it -> it.effect() == Effect.ALLOW && it.resourceType() == type)
                         .filter(counted)
                         .toList();
-        return open
+        return isOpen()
                 || new RuleMatcher(grants)
                         .matches(Operations.bit(operation), principal, host, null, name);
     }
@@ -378,9 +381,9 @@ final class RuleBook {
         return (operations & Operations.bit(Operation.READ)) != 0;
     }
 
-    /** Returns true if there is neither a user nor a rule. */
+    /** Returns true if there is no user, rule or external login. */
     boolean isOpen() {
-        return open;
+        return empty && !hasExternalLogins.getAsBoolean();
     }
 
     /** Returns true if a rule of the user's tenant has the user's name as its principal. */
@@ -417,7 +420,7 @@ final class RuleBook {
             Operation operation,
             ResourceType type,
             String name) {
-        if (open) {
+        if (isOpen()) {
             return true;
         }
         Pages tenant = pages.get(principal.tenant());

@@ -300,7 +300,7 @@ final class LoginsTest extends SecurityFixture {
 
     /** Devices send what all of their kind have, or what another broker wanted. */
     @Test
-    void aNameThatNobodyHasIsAnonymousUntilSomebodyHasIt() {
+    void anUnknownNameIsAnonymousUntilTheBrokerHasAUser() {
         rule(
                 Effect.DENY,
                 "User:other",
@@ -309,11 +309,52 @@ final class LoginsTest extends SecurityFixture {
                 Operation.READ); // Stays to the end.
         security.register("plain", new Plain());
         assertThat(judged("stranger", "x")).isEqualTo("ANONYMOUS");
+        user("ann", "a");
+        assertThat(judged("stranger", "x")).isEqualTo("BAD_CREDENTIALS");
         user("stranger", "x");
         assertThat(judged("stranger", "x")).as("never under its name").isEqualTo("BAD_CREDENTIALS");
         done(users.remove(TenantId.DEFAULT, "stranger"));
         restart(false, Runnable::run);
         security.register("plain", new Plain());
         assertThat(judged("stranger", "x")).isEqualTo("BAD_CREDENTIALS");
+    }
+
+    @Test
+    void theDefaultLoginsOfClientLibrariesStayAnonymous() {
+        user("ann", "a");
+        security.register(
+                "abstaining",
+                new Authenticator() {
+                    @Override
+                    public Verdict authenticate(Credentials credentials) {
+                        return Verdict.ABSTAIN;
+                    }
+
+                    @Override
+                    public void close() {}
+                });
+        assertThat(judged("", "")).isEqualTo("ANONYMOUS");
+        assertThat(judged("guest", "guest")).isEqualTo("ANONYMOUS");
+        assertThat(judged("guest", "other")).isEqualTo("BAD_CREDENTIALS");
+        assertThat(judged("", "expired-token")).isEqualTo("BAD_CREDENTIALS");
+        user("guest", "other");
+        assertThat(judged("guest", "guest")).isEqualTo("BAD_CREDENTIALS");
+    }
+
+    @Test
+    void anExternalLoginEndsOpenAccess() {
+        long version = security.version();
+        security.expectExternalLogins();
+        assertThat(security.version()).isGreaterThan(version);
+        assertThat(may(ANN, Operation.READ, "t")).isFalse();
+        assertThat(may(Principal.ANONYMOUS, Operation.READ, "t")).isFalse();
+        assertThat(judged("stranger", "x"))
+                .as("its authenticator is stopped")
+                .isEqualTo("NOT_READY");
+
+        security.register("plain", new Plain());
+        assertThat(judged("stranger", "x")).isEqualTo("BAD_CREDENTIALS");
+        rule(Effect.ALLOW, "User:ann", PatternType.LITERAL, "t", Operation.READ);
+        assertThat(may(ANN, Operation.READ, "t")).isTrue();
     }
 }

@@ -71,7 +71,7 @@ final class ProofsTest extends SecurityFixture {
         assertThat(verify("ann")).isEqualTo("ann");
         assertThat(verify("bob")).isEqualTo("user name or signature is wrong");
         assertThat(verify("cat")).isEqualTo("user name or signature is wrong");
-        assertThat(verify("stranger")).isEqualTo("ANONYMOUS");
+        assertThat(verify("stranger")).isEqualTo("user name or signature is wrong");
 
         authenticator.close();
         assertThat(verify("ann")).isEqualTo("user name or signature is wrong");

@@ -46,8 +46,8 @@ final class Tenant {
                 "PUT",
                 "/users/" + login.user(),
                 scope(),
-                "{'password': '%1$s', 'signingSecret': '%1$s', 'role': 'administrator'}"
-                        .formatted(login.password()));
+                "{'password': '%s', 'signingSecret': '%s', 'role': 'administrator'}"
+                        .formatted(login.password(), login.signingSecret()));
         return login;
     }
 

@@ -1,0 +1,78 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.config.BrokerConfigReader;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.RulePut;
+import io.mortise.kernel.metadata.MetadataRecord.UserPut;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.StoredCredential;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+final class LoginNotesTest {
+    private static final MetadataRecord ANONYMOUS_RULE =
+            new RulePut(
+                    "id",
+                    "default",
+                    "ALLOW",
+                    "User:ANONYMOUS",
+                    "*",
+                    "TOPIC",
+                    "LITERAL",
+                    "t",
+                    "ALL");
+
+    private static List<String> notes(String config, MetadataRecord... records) throws Exception {
+        return LoginNotes.of(
+                BrokerConfigReader.read("mortise.yaml", config),
+                Metadata.after(MetadataImage.EMPTY, Metadata.Change.of(List.of(records))));
+    }
+
+    private static MetadataRecord user(String name, String signingSecret) {
+        ScramKeys keys =
+                ScramKeys.ofPassword(
+                        ScramMechanism.values()[0], 4_096, new byte[16], "pin".getBytes(UTF_8));
+        return new UserPut(
+                "default", name, new StoredCredential("", List.of(keys), signingSecret).text());
+    }
+
+    @Test
+    void namesAnExternalLoginWithoutRules() throws Exception {
+        assertThat(notes("")).isEmpty();
+        assertThat(notes("plugins: {auth-jwt: {secret: s}}"))
+                .singleElement()
+                .asString()
+                .contains("there is no rule");
+    }
+
+    @Test
+    void namesUnknownUsersOnlyWhereTheyHadRights() throws Exception {
+        assertThat(notes("", user("ann", "a"), ANONYMOUS_RULE))
+                .singleElement()
+                .asString()
+                .contains("unknown user name");
+        assertThat(notes("", ANONYMOUS_RULE)).isEmpty();
+        assertThat(notes("security: {anonymous: false}", user("ann", "a"), ANONYMOUS_RULE))
+                .isEmpty();
+    }
+
+    @Test
+    void namesUsersWhoSignWithTheirPassword() throws Exception {
+        assertThat(notes("", user("ann", "a"), user("bob", "pin")))
+                .singleElement()
+                .asString()
+                .startsWith("user 'bob'")
+                .doesNotContain("pin");
+    }
+}

@@ -8,6 +8,7 @@ import fs from "node:fs";
 import {
   accessible,
   button,
+  captureDialog,
   closeDialog,
   dialog,
   field,
@@ -104,7 +105,10 @@ export async function replayAndPurge(deadLetters) {
   await see("rejected");
   await press("Replay dead letters");
   await fill({ "At most": "2" });
-  await submit("Replay", "Replayed 2 messages");
+  await press("Preview", dialog);
+  await see("2 messages would be replayed", dialog);
+  await captureDialog("replay");
+  await submit("Replay 2 messages", "Replayed 2 messages");
   await press("Discard some");
   await page.keyboard.press("Enter");
   const discard = button(`Discard ${deadLetters - 2} messages`, dialog);

@@ -163,3 +163,12 @@ export async function accessible() {
   });
   assert.deepEqual(violations, [], page.url());
 }
+
+/** Checks an open dialog, and saves it in the widths of a phone and a desktop. */
+export async function captureDialog(name) {
+  await accessible();
+  for (const width of [390, DESKTOP.width]) {
+    await page.setViewportSize({ ...DESKTOP, width });
+    await page.screenshot({ path: `dialog-${name}-${width}.png` });
+  }
+}

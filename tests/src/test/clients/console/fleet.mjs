@@ -3,7 +3,21 @@
 
 // Client events, bans, packet traces, and deleting sessions by filter.
 
-import { accessible, button, dialog, fill, follow, gone, open, page, press, row, see, submit } from "./browser.mjs";
+import {
+  accessible,
+  button,
+  captureDialog,
+  dialog,
+  fill,
+  follow,
+  gone,
+  open,
+  page,
+  press,
+  row,
+  see,
+  submit,
+} from "./browser.mjs";
 import { asText } from "./hostile.mjs";
 
 export async function startTrace(clientId) {
@@ -59,7 +73,7 @@ export async function deleteSessionsByFilter(clientId) {
   await fill({ "Client id": "fleet*" });
   await press("Count", dialog);
   await asText(clientId, dialog);
-  await accessible();
+  await captureDialog("delete-sessions");
   await fill({ "Client id": "fleet-*" });
   await gone(button("Delete", dialog));
   await press("Count", dialog);

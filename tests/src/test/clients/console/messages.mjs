@@ -73,6 +73,7 @@ export async function manageTopic() {
   await submit("Save", "Changed retention.ms");
   await gone(main.getByText("172800000"));
   await press("Delete");
+  await see("This cannot be undone", dialog);
   await page.keyboard.press("Enter"); // the focus is on Cancel
   await gone(dialog);
   await press("Delete");

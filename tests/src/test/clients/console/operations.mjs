@@ -5,6 +5,7 @@
 
 import {
   accessible,
+  captureDialog,
   closeDialog,
   dialog,
   fill,
@@ -103,9 +104,21 @@ export async function consumersAndForcedDeletion() {
   await open("topics/needed/consumers");
   await see("queue", row("routed"));
   await screenshot("consumers");
+  await open("topics/needed/settings");
+  await press("Change retention.ms");
+  await fill({ "retention.ms": "1h" });
+  await press("Save", dialog);
+  await see("discards none at once", dialog);
+  await captureDialog("retention");
+  await submit("Accept the loss", "Changed retention.ms");
+  await press("Delete");
+  await see("queue 'routed' (1 pending)", dialog);
+  await captureDialog("delete-topic");
+  // The broker gets the confirmation of a preview that has shown nothing.
+  await page.route(/\/delete/, (route) => route.continue({ postData: '{"bounds": []}' }), { times: 1 });
   await refused(async () => {
-    await press("Delete");
     await press("Delete topic", dialog);
+    await see("The topic is still in use", dialog);
     await see("queue 'routed' (1 pending)", dialog);
   });
   await screenshot("needed");

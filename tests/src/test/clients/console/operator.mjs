@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import {
   accessible,
   button,
+  captureDialog,
   closeDialog,
   DESKTOP,
   dialog,
@@ -87,11 +88,13 @@ export async function removeRouting() {
   await open("policies");
   await press("Create policy");
   await fill({ Name: "short", Pattern: "jobs", "Name of setting 1": "max-length", "Value of setting 1": "5" });
+  await press("Create", dialog);
   await see("can lose messages", dialog);
-  assert.ok(await button("Create", dialog).isDisabled());
-  await fill({ "Discard messages beyond these limits": true });
-  await capture("policy");
-  await submit("Create", "Created policy short");
+  const repeated = page.waitForResponse(/\/topology\/policies$/);
+  await press("Create", dialog);
+  assert.equal((await repeated).request().postDataJSON().preview, true);
+  await captureDialog("policy");
+  await submit("Accept the loss", "Created policy short");
   await press("Delete short");
   await submit("Delete policy", "Deleted policy short");
   await open("bindings");
@@ -111,7 +114,7 @@ export async function deleteQueue(queue) {
   await see("1 message will be lost", dialog);
   assert.ok(await button("Delete queue", dialog).isDisabled());
   await fill({ "Type the queue's name to confirm": queue });
-  await capture("delete");
+  await captureDialog("delete-queue");
   await submit("Delete queue", `Deleted queue ${queue}`);
 }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { change, get } from "./client";
+import { type Loss, preview } from "./guard";
 import type { Answer, Schemas } from "./types";
 
 type Kind = "exchanges" | "queues" | "bindings" | "policies" | "operatorPolicies";
@@ -40,12 +41,25 @@ export async function declare(kind: Kind, object: TopologyObject, label: string)
   return changed ? `Created ${label}` : `The ${label} exists already`;
 }
 
-export async function remove(kind: Kind, object: TopologyObject, label: string, ifEmpty?: true): Promise<string> {
-  const { changed } = await change<Answer<"deleteTopologyObject">>("POST", `/topology/${kind}/delete`, object, {
-    ifEmpty,
-  });
+function removed({ changed }: Answer<"deleteTopologyObject">, label: string): string {
   if (!changed) throw new Error(`The ${label} was not deleted. ${OF_CLIENTS}`);
   return `Deleted ${label}`;
+}
+
+export async function remove(kind: Kind, object: TopologyObject, label: string): Promise<string> {
+  return removed(await change("POST", `/topology/${kind}/delete`, object), label);
+}
+
+export interface Removal {
+  loss: Loss;
+  /** Resolves with the outcome for the user. */
+  confirm: () => Promise<string>;
+}
+
+/** Finds what the deletion of a queue or policy would discard. */
+export async function previewRemoval(kind: Kind, object: TopologyObject, label: string): Promise<Removal> {
+  const { loss, confirm } = await preview<Answer<"deleteTopologyObject">>("POST", `/topology/${kind}/delete`, object);
+  return { loss, confirm: async () => removed(await confirm(), label) };
 }
 
 export async function stored(kind: Kind): Promise<TopologyObject[]> {

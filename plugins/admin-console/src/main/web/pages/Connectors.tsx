@@ -3,6 +3,7 @@
 
 import { useState } from "preact/hooks";
 import { change, path, request } from "../api/client";
+import { preview } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs, confined } from "../api/session";
 import type { ConnectorPool, ConnectorRow } from "../api/types";
@@ -12,9 +13,11 @@ import { visible } from "../text/visible";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
 import { Await, Card, Empty, Facts, Page, Problem, State, Tabs, Tile } from "../ui/layout";
+import { LossNote } from "../ui/LossNote";
+import { Named } from "../ui/Name";
 import { LocalList, Table } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
-import { attempt } from "../ui/toasts";
+import { attempt, toastFailure } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ConnectorForm } from "./ConnectorForm";
 import { ConnectorTrial } from "./ConnectorTrial";
@@ -123,25 +126,25 @@ function Actions({ connector: { name, tenant, paused, settings } }: Props) {
     const { ok, message } = await request<{ ok: boolean; message: string }>("POST", path`/connectors/${name}/test`);
     if (!ok) throw new Error(message);
   };
-  const remove = () =>
-    confirm(
-      "Delete connector",
-      <>
-        The connector{" "}
-        <b>
-          <Text value={name} />
-        </b>{" "}
-        stops and is deleted with its settings. What it wrote stays.
-      </>,
-      async () => {
-        await change("DELETE", path`/connectors/${name}`, undefined, { tenant });
-        go("connectors");
-        return `Deleted connector ${name}`;
-      },
+  const remove = async () => {
+    const previewed = await preview("POST", path`/connectors/${name}/delete`, {}, { tenant });
+    const run = async () => {
+      await previewed.confirm();
+      go("connectors");
+      return `Deleted connector ${name}`;
+    };
+    openDialog(
+      <FormDialog title="Delete connector?" action="Delete connector" danger onSubmit={run}>
+        <p>
+          The connector <Named name={name} /> stops and is deleted with its settings. What it wrote stays.
+        </p>
+        {previewed.loss.findings.length > 0 && <LossNote loss={previewed.loss} />}
+      </FormDialog>,
     );
+  };
   return (
     <>
-      <button class="danger" onClick={remove}>
+      <button class="danger" onClick={() => remove().catch(toastFailure)}>
         Delete
       </button>
       {settings["errors.deadletterqueue.topic.name"] && (

@@ -2,15 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, request } from "../api/client";
+import { preview, type Previewed } from "../api/guard";
 import { plural } from "../text/format";
 import { FormDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
 import { Text } from "../ui/Text";
 
-interface Preview {
-  /** The filter that was counted, as JSON. */
-  of: string;
+interface Sessions {
   sessions: number;
   examples: string[];
 }
@@ -18,7 +16,7 @@ interface Preview {
 /** Counts the matching sessions first, and offers the deletion only for the filter that was counted. */
 export function DeleteSessions() {
   const [values, field] = useForm({ pattern: "", user: "", hours: "", connected: "keep" });
-  const [counted, setCounted] = useState<Preview>();
+  const [counted, setCounted] = useState<Previewed<Sessions> & { of: string }>();
   const filter = {
     pattern: values.pattern || undefined,
     user: values.user || undefined,
@@ -26,19 +24,16 @@ export function DeleteSessions() {
     includeConnected: values.connected === "delete",
   };
   const of = JSON.stringify(filter);
-  const preview = counted?.of === of ? counted : undefined;
-  const show = async () =>
-    setCounted({ ...(await request<Preview>("POST", "/sessions/delete", { ...filter, dryRun: true })), of });
-  const run = async () => {
-    const { sessions } = await change<{ sessions: number }>("POST", "/sessions/delete", filter);
-    return `Deleted ${plural(sessions, "session")}`;
-  };
+  const previewed = counted?.of === of ? counted : undefined;
+  const shown = previewed?.shown;
+  const show = async () => setCounted({ ...(await preview<Sessions>("POST", "/sessions/delete", filter)), of });
+  const run = async () => `Deleted ${plural((await previewed!.confirm()).sessions, "session")}`;
   return (
     <FormDialog
       title="Delete sessions"
       action="Count"
       onSubmit={show}
-      confirmation={preview && { action: "Delete", danger: true, run }}
+      confirmation={shown && { action: "Delete", danger: true, run }}
     >
       <p>The sessions that meet all conditions lose their subscriptions and the messages that wait for them.</p>
       <Input label="Client id" hint="* matches any text and ? one character, as in pump-*." {...field("pattern")} />
@@ -52,16 +47,16 @@ export function DeleteSessions() {
         ]}
         {...field("connected")}
       />
-      {preview && (
+      {shown && (
         <p role="status">
-          This deletes <b>{plural(preview.sessions, "session")}</b>
-          {preview.examples.map((id, index) => (
+          This deletes <b>{plural(shown.sessions, "session")}</b>
+          {shown.examples.map((id, index) => (
             <>
               {index === 0 ? ": " : ", "}
               <Text value={id} most={100} />
             </>
           ))}
-          {preview.sessions > preview.examples.length && ", …"}
+          {shown.sessions > shown.examples.length && ", …"}
         </p>
       )}
     </FormDialog>

@@ -203,7 +203,7 @@ export function Policies() {
                 <button aria-label={`Edit ${it.name}`} onClick={() => attempt(() => editPolicy(it))}>
                   Edit
                 </button>
-                <Delete name={it.name} onClick={() => confirmPolicyDeletion(it)} />
+                <Delete name={it.name} onClick={() => attempt(() => confirmPolicyDeletion(it))} />
               </div>
             ),
             "number",

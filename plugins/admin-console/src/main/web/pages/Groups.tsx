@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path, request } from "../api/client";
+import { change, path } from "../api/client";
+import { preview, type Previewed } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { Rates } from "../api/types";
@@ -242,8 +243,8 @@ function Reset({ group }: { group?: Details }) {
     topic: "",
     partition: "",
   });
-  const [preview, setPreview] = useState<{ of: object; positions: Move[] }>();
-  const moves = preview?.of === form ? preview.positions : undefined;
+  const [last, setLast] = useState<Previewed<{ positions: Move[] }> & { of: object }>();
+  const moves = last?.of === form ? last.shown.positions : undefined;
   const resource = group ? path`/groups/${form.name}/reset` : path`/groups/${form.name}/create`;
   const query = { protocol: form.protocol };
   const body = {
@@ -254,12 +255,9 @@ function Reset({ group }: { group?: Details }) {
     partition: form.topic && form.partition ? Number(form.partition) : undefined,
   };
   const show = async () =>
-    setPreview({
-      of: form,
-      ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true }, query)),
-    });
+    setLast({ ...(await preview<{ positions: Move[] }>("POST", resource, body, query)), of: form });
   const run = async () => {
-    const { positions } = await change<{ positions: Move[] }>("POST", resource, { ...body, positions: moves }, query);
+    const { positions } = await last!.confirm();
     const where =
       positions.length === 1 ? `at ${count(positions[0].to)}` : `in ${plural(positions.length, "partition")}`;
     const lag = count(positions.reduce((sum, it) => sum + it.lag, 0));
@@ -304,6 +302,9 @@ function Reset({ group }: { group?: Details }) {
         )}
         {form.topic && <Input label="Partition" digits placeholder="all" {...field("partition")} />}
       </div>
+      {moves && last!.loss.count > 0 && (
+        <Note tone="warning">The group skips {plural(last!.loss.count, "message")} that it has not read.</Note>
+      )}
       {moves && (
         <LocalList
           label="Preview"

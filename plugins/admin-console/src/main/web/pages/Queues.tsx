@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
-import { change, path, request } from "../api/client";
+import { change, path } from "../api/client";
+import { preview } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { LISTED_VALUE_BYTES } from "../api/messages";
 import { actsAs } from "../api/session";
@@ -10,8 +10,7 @@ import { clientsQueueName } from "../api/topology";
 import type { Answer, Message, Rated, Schemas } from "../api/types";
 import { href } from "../route";
 import { count, plural } from "../text/format";
-import { confirm, Dialog, FormDialog, openDialog } from "../ui/dialogs";
-import { Input } from "../ui/fields";
+import { confirm, openDialog } from "../ui/dialogs";
 import { Await, Badge, Card, Empty, Facts, Page, Tile } from "../ui/layout";
 import { GROWTH_COLUMN, History, NoProgress, RATE_COLUMNS } from "../ui/rates";
 import { PAGE_ROWS, RemoteList } from "../ui/tables";
@@ -20,18 +19,12 @@ import { toastFailure } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ExportMessages, MessageTable } from "./MessageTable";
 import { QueueConsumers } from "./QueueConsumers";
-import { CreateBinding, CreateQueue, DeleteQueue } from "./RoutingDialogs";
+import { confirmQueueDeletion, CreateBinding, CreateQueue } from "./RoutingDialogs";
 import { TakeMessages } from "./TakeMessages";
 
 type Row = Rated<Schemas["Queue"]>;
 
 type Details = Answer<"getQueue">;
-
-interface Replayed {
-  replayed: number;
-  skipped: number;
-  skippedBecause: Record<string, number>;
-}
 
 export function Queues() {
   return (
@@ -97,8 +90,8 @@ export function Queue({ name }: { name: string }) {
   });
   const messages = first.data?.messages ?? [];
   const purge = async () => {
-    const resource = path`/queues/${name}/purge`;
-    const { purged, bounds } = await request<Answer<"purgeQueue">>("POST", resource, { preview: true });
+    // A node of an earlier release would execute the preview of a purge.
+    const { loss } = await preview("POST", path`/queues/${name}/discard`, {});
     confirm(
       "Purge queue",
       <>
@@ -106,10 +99,10 @@ export function Queue({ name }: { name: string }) {
         <b>
           <Text value={clientsQueueName(name)} />
         </b>
-        , now {count(purged)}, are removed without being delivered. Later messages stay.
+        , now {count(loss.count)}, are removed without being delivered. Later messages stay.
       </>,
       async () => {
-        const done = await change<Answer<"purgeQueue">>("POST", resource, { bounds });
+        const done = await change<Answer<"purgeQueue">>("POST", path`/queues/${name}/purge`, { bounds: loss.bounds });
         return `Purged ${plural(done.purged, "message")}`;
       },
     );
@@ -119,7 +112,7 @@ export function Queue({ name }: { name: string }) {
       {isLasting(loaded.data) && (
         <>
           <button onClick={() => openDialog(<CreateBinding destination={clientsQueueName(name)} />)}>Bind</button>
-          <button class="danger" onClick={() => openDialog(<DeleteQueue listed={loaded.data!} />)}>
+          <button class="danger" onClick={() => confirmQueueDeletion(loaded.data!).catch(toastFailure)}>
             Delete
           </button>
         </>
@@ -127,16 +120,16 @@ export function Queue({ name }: { name: string }) {
       {!loaded.data.streamTopic && (
         <>
           {!loaded.data.sharedSubscription && (
-            <button onClick={() => openDialog(<TakeMessages queue={name} moves />)}>Move</button>
+            <button onClick={() => openDialog(<TakeMessages queue={name} action="move" />)}>Move</button>
           )}
-          <button onClick={() => openDialog(<TakeMessages queue={name} />)}>Discard some</button>
+          <button onClick={() => openDialog(<TakeMessages queue={name} action="discard" />)}>Discard some</button>
           <button class="danger" onClick={() => purge().catch(toastFailure)}>
             Purge
           </button>
         </>
       )}
       {messages.some((it) => it.death) && (
-        <button class="primary" onClick={() => openDialog(<Replay queue={name} />)}>
+        <button class="primary" onClick={() => openDialog(<TakeMessages queue={name} action="replay" />)}>
           Replay dead letters
         </button>
       )}
@@ -205,42 +198,5 @@ function NothingToShow({ streamTopic }: { streamTopic: string | null }) {
         <a href={href("topics", streamTopic)}>Show the messages</a>
       </p>
     </Empty>
-  );
-}
-
-function Replay({ queue }: { queue: string }) {
-  const [limit, setLimit] = useState("");
-  const replay = async () => {
-    const result = await change<Replayed>("POST", path`/queues/${queue}/replay`, {
-      limit: limit ? Number(limit) : undefined,
-    });
-    if (!result.skipped) return `Replayed ${plural(result.replayed, "message")}`;
-    openDialog(<Skipped {...result} />);
-  };
-  return (
-    <FormDialog title="Replay dead letters" action="Replay" onSubmit={replay}>
-      <p>
-        Dead letters leave{" "}
-        <b>
-          <Text value={clientsQueueName(queue)} />
-        </b>{" "}
-        and go back to the queue in which they died.
-      </p>
-      <Input label="At most" digits placeholder="all" value={limit} onChange={setLimit} />
-    </FormDialog>
-  );
-}
-
-function Skipped({ replayed, skippedBecause }: Replayed) {
-  return (
-    <Dialog title={`Replayed ${plural(replayed, "message")}`}>
-      <div class="stack">
-        {Object.entries(skippedBecause).map(([reason, number]) => (
-          <p>
-            {plural(number, "message")} stayed: <Text value={reason} />
-          </p>
-        ))}
-      </div>
-    </Dialog>
   );
 }

@@ -2,15 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, get, path } from "../api/client";
-import { clientsQueueName, declare, remove, stored, typedBinding, typedText, typedValues } from "../api/topology";
+import { type ApiError, change, path } from "../api/client";
+import {
+  clientsQueueName,
+  declare,
+  previewRemoval,
+  type Removal,
+  remove,
+  stored,
+  typedBinding,
+  typedText,
+  typedValues,
+} from "../api/topology";
 import type { Answer, Schemas } from "../api/types";
 import { go } from "../route";
-import { count, plural } from "../text/format";
+import { plural } from "../text/format";
 import { visible } from "../text/visible";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Checkbox, Input, type Pair, Pairs, Select, TextArea, useForm } from "../ui/fields";
-import { Note } from "../ui/layout";
+import { LossNote, useGuardedSave } from "../ui/LossNote";
 import { Named } from "../ui/Name";
 import { encoded } from "./Publish";
 
@@ -44,34 +54,34 @@ export function CreateQueue() {
   );
 }
 
-const messagesIn = (queue: Schemas["Queue"]) => queue.ready + queue.unacknowledged + queue.delayed + queue.dead;
-
-export function DeleteQueue({ listed }: { listed: Schemas["Queue"] }) {
-  const [queue, setQueue] = useState(listed);
-  const [typed, setTyped] = useState("");
+export async function confirmQueueDeletion(queue: Schemas["Queue"]) {
   const name = clientsQueueName(queue.name);
+  const first = await previewRemoval("queues", { name }, `queue ${name}`);
+  openDialog(<DeleteQueue name={name} consumers={queue.consumers} first={first} />);
+}
+
+function DeleteQueue({ name, consumers, first }: { name: string; consumers: number; first: Removal }) {
+  const [removal, setRemoval] = useState(first);
+  const [typed, setTyped] = useState("");
+  const needsName = removal.loss.findings.length > 0;
   const confirmed = typed === name || typed === visible(name);
   const run = async () => {
-    const now = await get<Schemas["Queue"]>(path`/queues/${queue.name}`);
-    setQueue(now);
-    if (messagesIn(now) > 0 && !confirmed) return;
-    const outcome = await remove("queues", { name }, `queue ${name}`, confirmed ? undefined : true);
+    const outcome = await removal.confirm().catch(async (error: ApiError) => {
+      if (error.status === 409) setRemoval(await previewRemoval("queues", { name }, `queue ${name}`));
+      throw error;
+    });
     go("queues");
     return outcome;
   };
-  const lost = messagesIn(queue);
   return (
-    <FormDialog title="Delete queue?" action="Delete queue" danger disabled={lost > 0 && !confirmed} onSubmit={run}>
+    <FormDialog title="Delete queue?" action="Delete queue" danger disabled={needsName && !confirmed} onSubmit={run}>
       <p>
         The queue <Named name={name} /> is deleted with its bindings and messages. This cancels{" "}
-        {plural(queue.consumers, "consumer")}.
+        {plural(consumers, "consumer")}.
       </p>
-      {lost > 0 ? (
+      {needsName ? (
         <>
-          <Note tone="warning">
-            {plural(lost, "message")} will be lost: {count(queue.ready)} ready, {count(queue.unacknowledged)}{" "}
-            unacknowledged, {count(queue.delayed + queue.dead)} delayed or dead.
-          </Note>
+          <LossNote loss={removal.loss} />
           <Input label="Type the queue's name to confirm" value={typed} onChange={setTyped} />
         </>
       ) : (
@@ -187,8 +197,6 @@ export function confirmUnbinding(binding: Schemas["Binding"]) {
   );
 }
 
-const DISCARDING_KEYS = ["max-length", "max-length-bytes", "max-age", "message-ttl", "expires", "delivery-limit"];
-
 type Policy = Schemas["TopologyObject"];
 
 /** Opens the form with the stored policy, because the list has its values only as text. */
@@ -210,32 +218,21 @@ export function PolicyForm({ kind = "policies", edited }: { kind?: "policies" | 
   const texts = Object.entries(before).map(([name, value]): Pair => [name, typedText(value)]);
   const [pairs, pairFields] = useTypedPairs("setting", edited ? texts : [["", ""]]);
   const isUnchanged = ([name, text]: Pair) => texts.some((it) => it[0] === name && it[1] === text);
-  // An acceptance holds only for the policy as it was when the box was checked.
-  const version = JSON.stringify([form, pairs]);
-  const [accepted, setAccepted] = useState("");
-  const sameQueues =
-    form.pattern === edited?.pattern && form.applyTo === edited.applyTo && Number(form.priority) === edited.priority;
-  const isHarmless = (pair: Pair) => sameQueues && (isUnchanged(pair) || Number(pair[1]) >= Number(before[pair[0]]));
-  const discarding = pairs.filter((it) => DISCARDING_KEYS.includes(it[0]) && !isHarmless(it)).map(([name]) => name);
-  if (edited && !sameQueues) discarding.push("the limits of other policies");
-  for (const name of ["overflow", "dead-letter-exchange"])
-    if (name in before && !pairs.some((it) => it[0] === name && isUnchanged(it)))
-      discarding.push(`the change of ${name}`);
+  const guard = useGuardedSave([form, pairs], `${edited ? "Saved" : "Created"} policy ${form.name}`);
   const save = async () => {
     if (!edited && (await stored(kind)).some((it) => it.name === form.name))
       throw new Error(`The policy ${form.name} exists already. Edit it instead.`);
     // A list or a table has no form as text, so an unchanged value stays as it is.
     const kept = Object.fromEntries(pairs.filter(isUnchanged).map(([name]) => [name, before[name]]));
     const policy = { ...form, priority: Number(form.priority), definition: { ...typedValues(pairs), ...kept } };
-    const outcome = await declare(kind, policy, `policy ${form.name}`);
-    return edited ? `Saved policy ${form.name}` : outcome;
+    return guard.save("PUT", `/topology/${kind}`, policy);
   };
   return (
     <FormDialog
       title={edited ? "Edit policy" : "Create policy"}
       action={edited ? "Save" : "Create"}
-      disabled={discarding.length > 0 && accepted !== version}
       onSubmit={save}
+      confirmation={guard.confirmation}
     >
       <div class="field-row">
         <Input label="Name" required disabled={!!edited} {...field("name")} />
@@ -261,30 +258,20 @@ export function PolicyForm({ kind = "policies", edited }: { kind?: "policies" | 
         />
       </div>
       {pairFields}
-      {discarding.length > 0 && (
-        <Note tone="warning">
-          <p>
-            With {discarding.join(" and ")}, all matching queues can lose messages that they hold now.
-            {discarding.includes("expires") && " Unused queues are deleted."}
-          </p>
-          <Checkbox
-            label="Discard messages beyond these limits"
-            checked={accepted === version}
-            onChange={(checked) => setAccepted(checked ? version : "")}
-          />
-        </Note>
-      )}
+      {guard.note}
     </FormDialog>
   );
 }
 
-export function confirmPolicyDeletion({ name, operator }: Schemas["Policy"]) {
-  confirm(
-    "Delete policy",
-    <>
-      The settings of <Named name={name} /> end, including any dead-letter exchange. The next matching policy applies at
-      once, and its limits can discard queued messages.
-    </>,
-    () => remove(operator ? "operatorPolicies" : "policies", { name }, `policy ${name}`),
+export async function confirmPolicyDeletion({ name, operator }: Schemas["Policy"]) {
+  const removal = await previewRemoval(operator ? "operatorPolicies" : "policies", { name }, `policy ${name}`);
+  openDialog(
+    <FormDialog title="Delete policy?" action="Delete policy" danger onSubmit={removal.confirm}>
+      <p>
+        The settings of <Named name={name} /> end, including any dead-letter exchange. The next matching policy applies
+        at once.
+      </p>
+      {removal.loss.atRisk > 0 && <LossNote loss={removal.loss} />}
+    </FormDialog>,
   );
 }

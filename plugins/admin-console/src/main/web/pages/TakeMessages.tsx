@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path, request } from "../api/client";
+import { path } from "../api/client";
+import { preview, type Previewed } from "../api/guard";
 import { brokersQueueName, clientsQueueName } from "../api/topology";
 import { plural } from "../text/format";
 import { FormDialog } from "../ui/dialogs";
@@ -13,22 +14,29 @@ import { Text } from "../ui/Text";
 
 interface Result {
   moved?: number;
+  replayed?: number;
   discarded?: number;
   duplicated?: number;
-  bounds?: string[];
   skipped: number;
   skippedBecause: Record<string, number>;
 }
 
-const size = (result: Result) => result.moved ?? result.discarded ?? 0;
+const size = (result: Result) => result.moved ?? result.replayed ?? result.discarded ?? 0;
 const taken = (result: Result) => plural(size(result), "message");
 
-/** Moves or discards ready messages. Nothing happens before the preview of exactly these choices was shown. */
-export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean }) {
+const VERBS = {
+  move: ["Move", "Moved", "moved"],
+  replay: ["Replay", "Replayed", "replayed"],
+  discard: ["Discard", "Discarded", "removed without being delivered"],
+};
+
+/** Takes ready messages out of a queue. Nothing happens before the preview of exactly these choices was shown. */
+export function TakeMessages({ queue, action }: { queue: string; action: keyof typeof VERBS }) {
   const [form, field] = useForm({ to: "", limit: "", before: "", force: "" });
-  const [preview, setPreview] = useState<{ of: object; result: Result }>();
-  const result = preview?.of === form ? preview.result : undefined;
-  const resource = moves ? path`/queues/${queue}/move` : path`/queues/${queue}/discard`;
+  const [last, setLast] = useState<Previewed<Result> & { of: object }>();
+  const result = last?.of === form ? last.shown : undefined;
+  const moves = action === "move";
+  const [verb, past, fate] = VERBS[action];
   const body = {
     to: moves ? brokersQueueName(form.to) : undefined,
     force: form.force ? true : undefined,
@@ -36,25 +44,23 @@ export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean 
     before: form.before ? new Date(form.before).getTime() : undefined,
   };
   const show = async () =>
-    setPreview({ of: form, result: await request("POST", resource, { ...body, preview: true }) });
+    setLast({ ...(await preview<Result>("POST", path`/queues/${queue}/${action}`, body)), of: form });
   const take = async (shown: Result) => {
-    // The bounds keep a late or repeated request from taking other messages than those of the preview.
-    const done = await change<Result>("POST", resource, { ...body, limit: size(shown), bounds: shown.bounds });
+    const done = await last!.confirm();
     const notes = Object.entries(done.skippedBecause).map(([why, n]) => `${plural(n, "message")} stayed: ${why}`);
     if (!notes.length && size(done) < size(shown)) notes.push(`${size(shown) - size(done)} had left the queue already`);
-    if (done.duplicated) notes.push(`${done.duplicated} may also have reached a consumer`);
-    return [`${moves ? "Moved" : "Discarded"} ${taken(done)}`, ...notes].join("; ");
+    if (done.duplicated) notes.push(`${done.duplicated} had expired or been purged here meanwhile`);
+    return [`${past} ${taken(done)}`, ...notes].join("; ");
   };
-  const verb = moves ? "Move" : "Discard";
   return (
     <FormDialog
-      title={`${verb} messages`}
+      title={action === "replay" ? "Replay dead letters" : `${verb} messages`}
       action="Preview"
       onSubmit={show}
       confirmation={
         result && {
           action: `${verb} ${taken(result)}`,
-          danger: !moves,
+          danger: action === "discard",
           disabled: !size(result),
           run: () => take(result),
         }
@@ -62,15 +68,16 @@ export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean 
     >
       <p>
         Ready messages leave <Named name={clientsQueueName(queue)} />, the oldest first.
+        {action === "replay" && " Each dead letter goes back to the queue in which it died."}
       </p>
       {moves && <Input label="To queue" required {...field("to")} />}
       <div class="field-row">
         <Input label="At most" digits placeholder="all" {...field("limit")} />
-        <Input label="Published before" type="datetime-local" {...field("before")} />
+        {action !== "replay" && <Input label="Published before" type="datetime-local" {...field("before")} />}
       </div>
       {moves && (
         <Checkbox
-          label="Force: also if messages can be lost or delivered twice"
+          label="Force: also if messages can be lost, or the queue has consumers"
           checked={!!form.force}
           onChange={(checked) => field("force").onChange(checked ? "yes" : "")}
         />
@@ -78,7 +85,7 @@ export function TakeMessages({ queue, moves }: { queue: string; moves?: boolean 
       {result && (
         <Note tone="warning">
           <p>
-            {taken(result)} would be {moves ? "moved" : "removed without being delivered"}.
+            {taken(result)} would be {fate}.
           </p>
           {Object.entries(result.skippedBecause).map(([reason, number]) => (
             <p>

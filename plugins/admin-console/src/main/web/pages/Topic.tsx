@@ -3,16 +3,20 @@
 
 import { useState } from "preact/hooks";
 import { type ApiError, change, path } from "../api/client";
+import { type Loss, preview } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { TopicRow } from "../api/types";
 import { go, href } from "../route";
 import { bytes, count, plural } from "../text/format";
-import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
 import { Await, Badge, Card, Empty, Facts, Note, Page, Snippet, Tabs } from "../ui/layout";
+import { LossNote, useGuardedSave } from "../ui/LossNote";
+import { Named } from "../ui/Name";
 import { LocalList } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
+import { toastFailure } from "../ui/toasts";
 import { Messages } from "./Messages";
 import { PublishButton } from "./Publish";
 import { TopicConsumers } from "./TopicConsumers";
@@ -66,22 +70,6 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
     TABS.findIndex((it) => it.toLowerCase() === tab),
   );
   const changeable = !!topic && !topic.internal && actsAs("operator");
-  const remove = () =>
-    confirm(
-      "Delete topic",
-      <>
-        The topic{" "}
-        <b>
-          <Text value={name} />
-        </b>{" "}
-        and its {contents(topic!)} are deleted for every protocol. This cannot be undone.
-      </>,
-      () =>
-        deleteTopic(name).catch((error: ApiError) => {
-          if (error.status !== 409) throw error;
-          openDialog(<ForceDelete name={name} refusal={error.message} />);
-        }),
-    );
   return (
     <Page
       title={name}
@@ -93,7 +81,7 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
       actions={
         changeable && (
           <>
-            <button class="danger" onClick={remove}>
+            <button class="danger" onClick={() => confirmDeletion(name).catch(toastFailure)}>
               Delete
             </button>
             <PublishButton topic={name} primary />
@@ -127,24 +115,43 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
   );
 }
 
-async function deleteTopic(name: string, force?: true): Promise<string> {
-  await change("DELETE", path`/topics/${name}`, undefined, { force });
+function deleted(name: string, { loss }: { loss: Loss }): string {
   go("topics");
-  return `Deleted topic ${name}`;
+  return `Deleted topic ${name} with ${plural(loss.count, "message")}`;
+}
+
+async function confirmDeletion(name: string) {
+  const previewed = await preview("POST", path`/topics/${name}/delete`, {});
+  const run = () =>
+    previewed.confirm().then(
+      (answer) => deleted(name, answer),
+      (error: ApiError) => {
+        if (error.status !== 409) throw error;
+        openDialog(<ForceDelete name={name} refusal={error.message} />);
+      },
+    );
+  openDialog(
+    <FormDialog title="Delete topic?" action="Delete topic" danger onSubmit={run}>
+      <p>
+        The topic <Named name={name} /> is deleted for every protocol. This cannot be undone.
+      </p>
+      <LossNote loss={previewed.loss} />
+    </FormDialog>,
+  );
 }
 
 function ForceDelete({ name, refusal }: { name: string; refusal: string }) {
   return (
     <FormDialog
-      title="The topic is still needed"
+      title="The topic is still in use"
       action="Delete anyway"
       danger
-      onSubmit={() => deleteTopic(name, true)}
+      onSubmit={async () => deleted(name, await change("POST", path`/topics/${name}/delete`, { force: true }))}
     >
       <Note tone="warning">
         <Text value={refusal} />
       </Note>
-      <p>If you delete the topic now, these messages are never delivered.</p>
+      <p>If you delete the topic now, these messages and all that arrive meanwhile are never delivered.</p>
     </FormDialog>
   );
 }
@@ -367,12 +374,10 @@ function unitHint(setting: string): string {
 
 function ChangeSetting({ topic, setting, present }: { topic: string; setting: ConfigKey; present: string }) {
   const [value, setValue] = useState(present);
-  const save = async () => {
-    await change("PATCH", path`/topics/${topic}`, { configs: { [setting.name]: value || null } });
-    return `Changed ${setting.name}`;
-  };
+  const guard = useGuardedSave(value, `Changed ${setting.name}`);
+  const save = () => guard.save("PATCH", path`/topics/${topic}`, { configs: { [setting.name]: value || null } });
   return (
-    <FormDialog title="Change setting" action="Save" onSubmit={save}>
+    <FormDialog title="Change setting" action="Save" onSubmit={save} confirmation={guard.confirmation}>
       <p>{setting.doc}</p>
       <Input
         label={setting.name}
@@ -381,6 +386,7 @@ function ChangeSetting({ topic, setting, present }: { topic: string; setting: Co
         value={value}
         onChange={setValue}
       />
+      {guard.note}
     </FormDialog>
   );
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -131,14 +132,13 @@ final class GroupCommands {
                 description = "Only in this partition of it.")
         private @Nullable Integer partition;
 
-        @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
-        private boolean dryRun;
+        @Mixin private GuardOptions guard = new GuardOptions();
 
         final void send(ControlClient broker, String action, String outcome) {
-            ObjectNode body =
-                    target().put("topic", topic).put("partition", partition).put("preview", dryRun);
+            ObjectNode body = guard.addTo(target().put("topic", topic).put("partition", partition));
+            JsonNode answer = broker.send("POST", path(action), body);
             var moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "LAG");
-            for (JsonNode each : broker.send("POST", path(action), body).path("positions")) {
+            for (JsonNode each : answer.path("positions")) {
                 moves.row(
                         text(each, "topic"),
                         text(each, "partition"),
@@ -148,9 +148,10 @@ final class GroupCommands {
             }
             moves.print(out());
             out().println(
-                            dryRun
+                            guard.isDryRun()
                                     ? "nothing is changed (--dry-run)"
                                     : "group '" + Printable.line(name) + "' is " + outcome);
+            guard.printBounds(this, answer);
         }
 
         private ObjectNode target() {

@@ -203,11 +203,16 @@ final class LinkCommands {
                 description = "Also if the link is behind, is not running or reports a problem.")
         private boolean force;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
             link(broker, name);
-            broker.delete(path(force ? "?force=true" : ""));
-            out().println("link '" + name + "' is removed, and its topics are writable");
+            ObjectNode request = guard.addTo(ControlClient.MAPPER.createObjectNode(), force, false);
+            guard.send(this, broker, "POST", path("/delete"), request);
+            if (!guard.isDryRun()) {
+                out().println("link '" + name + "' is removed, and its topics are writable");
+            }
         }
     }
 }

@@ -157,13 +157,17 @@ final class LinkMoveCommands {
                 description = "Copies new records back to the source, for 'link revert'.")
         private boolean reverse;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
-            complete(
-                    broker,
-                    "/promote",
-                    request(broker).put("force", force).put("reverse", reverse),
-                    "Nothing was promoted");
+            ObjectNode request =
+                    guard.addTo(request(broker).put("force", force).put("reverse", reverse));
+            if (guard.isDryRun()) {
+                guard.send(this, broker, "POST", path("/promote"), request);
+            } else {
+                complete(broker, "/promote", request, "Nothing was promoted");
+            }
         }
 
         @Override

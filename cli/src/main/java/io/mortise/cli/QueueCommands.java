@@ -5,12 +5,10 @@ package io.mortise.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.manifest.client.AdminApi;
-import io.mortise.manifest.client.ApiException;
-
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -115,18 +113,38 @@ final class QueueCommands {
                 description = "At most so many (default: all).")
         private @Nullable Long limit;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
-            JsonNode body = ControlClient.MAPPER.createObjectNode().put("limit", limit);
+            JsonNode body =
+                    guard.addTo(ControlClient.MAPPER.createObjectNode().put("limit", limit));
             JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/replay", body);
-            out().println("replayed " + text(answer, "replayed"));
-            printExceptions(answer, out());
+            print(this, guard, answer, "replayed", "replayed");
         }
+    }
+
+    private static void print(
+            BrokerCommand command,
+            GuardOptions guard,
+            JsonNode answer,
+            String member,
+            String verb) {
+        String count = answer.path(member).asText();
+        command.out()
+                .println(
+                        guard.isDryRun()
+                                ? count + " would be " + verb + "; nothing is changed (--dry-run)"
+                                : verb + " " + count);
+        printExceptions(answer, command.out());
+        guard.printBounds(command, answer);
     }
 
     private static void printExceptions(JsonNode answer, PrintWriter out) {
         if (answer.has("duplicated")) {
-            out.println(answer.path("duplicated") + " of them may also have reached a consumer");
+            out.println(
+                    answer.path("duplicated")
+                            + " of them had expired or been purged here meanwhile");
         }
         answer.path("skippedBecause")
                 .properties()
@@ -174,6 +192,8 @@ final class QueueCommands {
                 description = "Deletes it although it has messages or consumers.")
         private boolean force;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
             JsonNode queue = broker.get("/queues/" + encoded(name));
@@ -184,28 +204,17 @@ final class QueueCommands {
             out().printf(
                             "queue '%s' has %d messages and %d consumers%n",
                             Printable.line(name), messages, queue.path("consumers").asInt());
-            if (!delete(broker)) {
+            ObjectNode request = ControlClient.MAPPER.createObjectNode().put("name", name);
+            String path = "/topology/queues/delete" + (force ? "" : "?ifUnused=true");
+            JsonNode answer =
+                    guard.send(this, broker, "POST", path, guard.addTo(request, force, true));
+            if (guard.isDryRun()) {
+                return;
+            } else if (!answer.path("changed").asBoolean()) {
                 throw CommandFailure.refused(
                         "only durable AMQP queues can be deleted; others belong to their clients");
             }
             out().println("queue '" + Printable.line(name) + "' is deleted");
-        }
-
-        private boolean delete(ControlClient broker) {
-            String path = "/topology/queues/delete" + (force ? "" : "?ifEmpty=true&ifUnused=true");
-            String tenant = broker.tenant();
-            String inTenant =
-                    tenant == null ? path : AdminApi.withParameter(path, "tenant", tenant);
-            JsonNode identity = ControlClient.MAPPER.createObjectNode().put("name", name);
-            try {
-                return broker.api().send("POST", inTenant, identity).path("changed").asBoolean();
-            } catch (ApiException refused) {
-                if (force || refused.status() != 409) {
-                    throw refused;
-                }
-                throw CommandFailure.refused(
-                        refused.getMessage() + "; --force deletes it nevertheless");
-            }
         }
     }
 
@@ -229,8 +238,7 @@ final class QueueCommands {
                                 + " (10m, 2h, 7d).")
         @Nullable String before;
 
-        @Option(names = "--dry-run", description = "Counts the messages, and changes nothing.")
-        boolean dryRun;
+        @Mixin GuardOptions guard = new GuardOptions();
 
         final ObjectNode selection() {
             Instant time = before == null ? null : Moment.parse(before);
@@ -240,21 +248,13 @@ final class QueueCommands {
             return ControlClient.MAPPER
                     .createObjectNode()
                     .put("limit", limit)
-                    .put("before", time == null ? null : time.toEpochMilli())
-                    .put("preview", dryRun);
+                    .put("before", time == null ? null : time.toEpochMilli());
         }
 
         final void send(
-                ControlClient broker, String action, JsonNode body, String member, String verb) {
-            JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/" + action, body);
-            out().println(
-                            dryRun
-                                    ? text(answer, member)
-                                            + " would be "
-                                            + verb
-                                            + "; nothing is changed (--dry-run)"
-                                    : verb + " " + text(answer, member));
-            printExceptions(answer, out());
+                ControlClient broker, String action, ObjectNode body, String member, String verb) {
+            String path = "/queues/" + encoded(name) + "/" + action;
+            print(this, guard, broker.send("POST", path, guard.addTo(body)), member, verb);
         }
     }
 
@@ -272,8 +272,8 @@ final class QueueCommands {
         @Option(
                 names = "--force",
                 description =
-                        "Accepts that messages can be lost in that queue, or also reach consumers"
-                                + " of this one.")
+                        "Accepts that messages can be lost in that queue, or that this one has"
+                                + " consumers.")
         private boolean force;
 
         @Override
@@ -293,7 +293,7 @@ final class QueueCommands {
     static final class Purge extends OfMessages {
         @Override
         void run(ControlClient broker) {
-            if (limit != null || before != null || dryRun) {
+            if (limit != null || before != null || guard.isUsed()) {
                 // An older broker does not know this route, and so cannot purge everything instead.
                 send(broker, "discard", selection(), "discarded", "purged");
                 return;

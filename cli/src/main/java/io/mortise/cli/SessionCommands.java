@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -162,8 +163,7 @@ final class SessionCommands {
                 description = "Also deletes sessions whose client is connected, and closes it.")
         private boolean includeConnected;
 
-        @Option(names = "--dry-run", description = "Counts the sessions and deletes nothing.")
-        private boolean dryRun;
+        @Mixin private GuardOptions guard = new GuardOptions();
 
         @Override
         void run(ControlClient broker) {
@@ -171,9 +171,10 @@ final class SessionCommands {
             filter.put("prefix", prefix).put("pattern", pattern).put("user", user);
             filter.put(
                     "disconnectedSeconds", disconnected == null ? null : disconnected.toSeconds());
-            filter.put("includeConnected", includeConnected).put("dryRun", dryRun);
+            filter.put("includeConnected", includeConnected);
+            boolean dryRun = guard.isDryRun();
             filter.removeNulls();
-            JsonNode answer = broker.send("POST", "/sessions/delete", filter);
+            JsonNode answer = broker.send("POST", "/sessions/delete", guard.addTo(filter));
             long count = answer.path("sessions").asLong();
             JsonNode examples = answer.path("examples");
             examples.forEach(id -> out().println(Printable.line(id.asText())));
@@ -184,6 +185,7 @@ final class SessionCommands {
                             (dryRun ? "would delete " : "deleted ")
                                     + count
                                     + (count == 1 ? " session" : " sessions"));
+            guard.printBounds(this, answer);
         }
     }
 }

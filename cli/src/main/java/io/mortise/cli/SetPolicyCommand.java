@@ -6,11 +6,10 @@ package io.mortise.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.manifest.PolicyChange;
-
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -66,13 +65,14 @@ final class SetPolicyCommand extends BrokerCommand {
             description = "Accepts that new or lower limits discard queued messages.")
     private boolean force;
 
+    @Mixin private GuardOptions guard = new GuardOptions();
+
     @Override
     void run(ControlClient broker) {
         String path = operator ? "/topology/operatorPolicies" : "/topology/policies";
-        Map<String, ObjectNode> others = policies(broker, path);
         ObjectNode before =
                 Objects.requireNonNullElseGet(
-                        others.remove(name), ControlClient.MAPPER::createObjectNode);
+                        policies(broker, path).get(name), ControlClient.MAPPER::createObjectNode);
         if (before.isEmpty() && pattern == null) {
             throw CommandFailure.refused(
                     "there is no policy '"
@@ -92,13 +92,11 @@ final class SetPolicyCommand extends BrokerCommand {
         ObjectNode definition = after.withObjectProperty("definition");
         definition.remove(removed);
         TypedValues.putAll(settings, definition);
-        List<String> stricter = new PolicyChange(before, after).risks(others.values());
-        if (!stricter.isEmpty() && !force) {
-            throw CommandFailure.refused(
-                    "with %s, the matching queues can lose messages that they hold now; see 'mortise queue list', and add --force to accept that"
-                            .formatted(Printable.line(String.join(" and ", stricter))));
+        JsonNode answer = guard.send(this, broker, "PUT", path, guard.addTo(after, force, true));
+        if (guard.isDryRun()) {
+            return;
         }
-        boolean changed = broker.send("PUT", path, after).path("changed").asBoolean();
+        boolean changed = answer.path("changed").asBoolean();
         out().println(
                         "policy '"
                                 + Printable.line(name)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -268,6 +269,13 @@ final class TopicCommands {
         @Option(names = "--partitions", paramLabel = "N", description = "More partitions.")
         private int partitions = -1;
 
+        @Option(
+                names = "--force",
+                description = "Accepts that a lower retention deletes messages at once.")
+        private boolean force;
+
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
             ObjectNode body = ControlClient.MAPPER.createObjectNode();
@@ -283,8 +291,11 @@ final class TopicCommands {
                 throw CommandFailure.misused(
                         "nothing to change: give --set, --reset or --partitions");
             }
-            showWarning(broker.send("PATCH", "/topics/" + encoded(name), body));
-            out().println("topic '" + name + "' is changed");
+            guard.addTo(body, force, false);
+            showWarning(guard.send(this, broker, "PATCH", "/topics/" + encoded(name), body));
+            if (!guard.isDryRun()) {
+                out().println("topic '" + name + "' is changed");
+            }
         }
     }
 
@@ -299,10 +310,17 @@ final class TopicCommands {
                         "Even if queues or sessions have messages pending in it, which are lost.")
         private boolean force;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
-            showWarning(broker.delete("/topics/" + encoded(name) + (force ? "?force=true" : "")));
-            out().println("topic '" + name + "' is deleted");
+            ObjectNode request = guard.addTo(ControlClient.MAPPER.createObjectNode(), force, false);
+            showWarning(
+                    guard.send(
+                            this, broker, "POST", "/topics/" + encoded(name) + "/delete", request));
+            if (!guard.isDryRun()) {
+                out().println("topic '" + name + "' is deleted");
+            }
         }
     }
 }

@@ -211,17 +211,37 @@ final class Planner {
     }
 
     /**
-     * Records that the change of a declared resource can delete stored messages. The plan cannot be
-     * applied then, unless deleting data is allowed.
+     * Asks the broker what a change of a retention or limit would discard. If stored messages are
+     * at risk, the plan cannot be applied unless deleting data is allowed.
+     *
+     * @param subject begins the message about the loss
+     * @return sends the change. Unless deleting data is allowed, the broker refuses it if messages
+     *     have come to be at risk since
      */
-    void mayLoseMessages(Resource resource, String field, String message) {
-        if (deletesData()) {
-            warn(message);
-        } else {
+    Runnable guarded(
+            Resource resource,
+            String field,
+            String subject,
+            String method,
+            String path,
+            ObjectNode body) {
+        JsonNode loss = api.preview(method, path, body).path("loss");
+        List<String> findings = loss.path("findings").valueStream().map(JsonNode::asText).toList();
+        String message = subject + " (" + String.join("; ", findings) + ")";
+        if (loss.path("atRisk").asLong() > 0 && !deletesData()) {
             String refusal = message + "; to accept that, add --delete-data (operator: deleteData)";
             warn(refusal);
             forbiddenLosses.add(resource.problem(field, refusal));
+        } else if (!findings.isEmpty()) {
+            warn(message);
         }
+        ObjectNode confirmed = body.deepCopy();
+        if (deletesData()) {
+            confirmed.put("force", true);
+        } else {
+            confirmed.putArray("bounds");
+        }
+        return () -> api.send(method, path, confirmed);
     }
 
     List<Problem> forbiddenLosses() {

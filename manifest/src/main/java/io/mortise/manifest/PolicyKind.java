@@ -4,7 +4,6 @@ package io.mortise.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** AMQP's policies, or its operator policies, which limit a tenant as its quotas do. */
 final class PolicyKind extends TopologyKind {
@@ -21,6 +19,16 @@ final class PolicyKind extends TopologyKind {
 
     private static final String CONFINED =
             "a manifest that is applied to a chosen tenant cannot change its operator policies";
+
+    /** The settings by which a policy deletes messages. */
+    private static final List<String> LIMITS =
+            List.of(
+                    "expires",
+                    "message-ttl",
+                    "max-age",
+                    "max-length",
+                    "max-length-bytes",
+                    "delivery-limit");
 
     private static final Comparator<JsonNode> BY_PRIORITY =
             Comparator.comparingLong(it -> it.path("priority").asLong());
@@ -105,10 +113,8 @@ final class PolicyKind extends TopologyKind {
                                 + " messages of all queues in the tenant. If you intend that, write"
                                 + " '.*'");
             } else if (current == null) {
-                checkLimits(planner, policy, MissingNode.getInstance(), stored);
-                create(planner, Stage.POLICIES, policy);
+                planner.add(Stage.POLICIES, creation(planner, policy), guarded(planner, policy));
             } else {
-                checkLimits(planner, policy, current, stored);
                 update(planner, policy, current);
             }
         }
@@ -121,9 +127,14 @@ final class PolicyKind extends TopologyKind {
                                 .formatted(name, CONFINED));
             } else if (remaining.containsKey(name)) {
                 planner.addDeletionOfData(
-                        Stage.DELETE_POLICIES, deletion(planner, name), delete(planner, name));
+                        Stage.DELETE_POLICIES,
+                        deletion(planner, name),
+                        deletePolicy(planner, name));
             } else {
-                planner.add(Stage.DELETE_POLICIES, deletion(planner, name), delete(planner, name));
+                planner.add(
+                        Stage.DELETE_POLICIES,
+                        deletion(planner, name),
+                        deletePolicy(planner, name));
             }
         }
     }
@@ -133,45 +144,35 @@ final class PolicyKind extends TopologyKind {
         return current != null
                 && !current.path("pattern").asText().isEmpty()
                 && policy.resource().text("pattern").isEmpty()
-                && PolicyChange.hasLimits(policy.body());
+                && hasLimits(policy.body());
     }
 
-    private void checkLimits(
-            Planner planner,
-            Planner.Validated policy,
-            JsonNode current,
-            Map<String, JsonNode> stored) {
-        var change = new PolicyChange(current, withDefaults(policy.body()));
-        List<String> risks =
-                change.risks(stored.values().stream().filter(it -> !it.equals(current)).toList());
-        if (risks.isEmpty()) {
-            return;
-        }
-        List<JsonNode> affected =
-                planner.api().rows("/queues?limit=1000", "queues").stream()
-                        .filter(it -> !it.path("sharedSubscription").asBoolean())
-                        .filter(
-                                it ->
-                                        change.mayAffect(
-                                                it.path("name").asText().replaceFirst("^%", "")))
-                        .toList();
-        String message =
-                "%s '%s' of tenant '%s' can shorten the retention of the queues that it matches (%s)"
-                        .formatted(
-                                name(),
-                                policy.resource().name(),
-                                planner.api().tenant(),
-                                String.join("; ", risks));
-        if (affected.stream().anyMatch(PolicyKind::mayHoldMessages)) {
-            planner.mayLoseMessages(policy.resource(), "definition", message);
-        } else if (!affected.isEmpty()) {
-            planner.warn(message);
-        }
+    private Runnable guarded(Planner planner, Planner.Validated policy) {
+        String subject =
+                "%s '%s' of tenant '%s' can shorten the retention of the queues that it matches"
+                        .formatted(name(), policy.resource().name(), planner.api().tenant());
+        return planner.guarded(
+                policy.resource(), "definition", subject, "PUT", path(), policy.body());
     }
 
-    private static boolean mayHoldMessages(JsonNode queue) {
-        return Stream.of("ready", "unacknowledged", "delayed", "dead")
-                .anyMatch(it -> queue.path(it).asLong(-1) != 0);
+    /**
+     * Without force, the broker refuses a deletion after which another policy discards messages.
+     */
+    private Runnable deletePolicy(Planner planner, String name) {
+        return delete(
+                planner,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("name", name)
+                        .put("force", planner.deletesData()));
+    }
+
+    private static boolean isForQueues(JsonNode policy) {
+        return !policy.path("applyTo").asText().equals("exchanges");
+    }
+
+    private static boolean hasLimits(JsonNode policy) {
+        return isForQueues(policy) && LIMITS.stream().anyMatch(policy.path("definition")::has);
     }
 
     private List<JsonNode> surplusByPriority(Planner planner) {
@@ -192,7 +193,7 @@ final class PolicyKind extends TopologyKind {
         planner.declared(this).forEach(it -> remaining.put(it.name(), it.toJson()));
         boolean keepsQueues = !QueueKind.INSTANCE.surplus(planner).isEmpty();
         for (JsonNode policy : surplus) {
-            if (PolicyChange.isForQueues(policy)
+            if (isForQueues(policy)
                     && (keepsQueues
                             || remaining.values().stream()
                                     .anyMatch(it -> hidesLimit(policy, it)))) {
@@ -207,8 +208,8 @@ final class PolicyKind extends TopologyKind {
         JsonNode own = policy.path("definition");
         JsonNode hidden = other.path("definition");
         return BY_PRIORITY.compare(policy, other) > 0
-                && PolicyChange.isForQueues(other)
-                && PolicyChange.LIMITS.stream()
+                && isForQueues(other)
+                && LIMITS.stream()
                         .anyMatch(it -> hidden.has(it) && !isSame(hidden.path(it), own.path(it)));
     }
 
@@ -229,6 +230,6 @@ final class PolicyKind extends TopologyKind {
         planner.add(
                 Stage.POLICIES,
                 planner.change(Change.Action.UPDATE, this, policy.resource().name(), details),
-                put(planner, policy.body()));
+                guarded(planner, policy));
     }
 }

@@ -3,6 +3,7 @@
 package io.mortise.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.client.AdminApi;
 
@@ -40,6 +41,14 @@ final class TenantApi {
     /** Sends a request. Thread-safe. */
     JsonNode send(String method, String path, @Nullable JsonNode body) {
         return sendToBroker(method, AdminApi.withParameter(path, "tenant", tenant), body);
+    }
+
+    /** Asks a guarded route what a request would discard. Reports no warnings. */
+    JsonNode preview(String method, String path, ObjectNode body) {
+        return api.send(
+                method,
+                AdminApi.withParameter(path, "tenant", tenant),
+                body.deepCopy().put("preview", true));
     }
 
     /** Like {@link #send}, for a route that concerns the whole broker. */

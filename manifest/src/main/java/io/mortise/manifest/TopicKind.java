@@ -141,40 +141,17 @@ final class TopicKind implements Kind {
         }
         if (!patch.isEmpty()) {
             String name = topic.resource().name();
-            if (patch.has("configs")) {
-                checkRetention(planner, topic.resource(), current, patch.path("configs"));
-            }
+            String path = TenantApi.path("topics", name);
+            String subject =
+                    "the retention of topic '%s' of tenant '%s' becomes shorter, which can delete messages"
+                            .formatted(name, planner.api().tenant());
             planner.add(
                     Stage.TOPICS,
                     planner.change(Change.Action.UPDATE, this, name, details),
-                    () -> planner.api().send("PATCH", TenantApi.path("topics", name), patch));
-        }
-    }
-
-    private static void checkRetention(
-            Planner planner, Resource topic, JsonNode current, JsonNode patch) {
-        JsonNode before = current.path("configs");
-        ObjectNode after = JsonNodeFactory.instance.objectNode();
-        before.forEachEntry(after::set);
-        patch.forEachEntry(after::set);
-        after.removeNulls();
-        Map<String, JsonNode> defaults = planner.api().list("configs", "name");
-        List<String> reductions =
-                new Retention(after, defaults).reductionsSince(new Retention(before, defaults));
-        if (reductions.isEmpty()) {
-            return;
-        }
-        String message =
-                "the retention of topic '%s' of tenant '%s' becomes shorter, which can delete messages (%s)"
-                        .formatted(
-                                topic.name(),
-                                planner.api().tenant(),
-                                String.join("; ", reductions));
-        if (current.path("messages").asLong(-1) == 0
-                && current.path("unavailablePartitions").asInt() == 0) {
-            planner.warn(message);
-        } else {
-            planner.mayLoseMessages(topic, "configs", message);
+                    patch.has("configs")
+                            ? planner.guarded(
+                                    topic.resource(), "configs", subject, "PATCH", path, patch)
+                            : () -> planner.api().send("PATCH", path, patch));
         }
     }
 

@@ -58,7 +58,7 @@ abstract class TopologyKind implements Kind {
         }
     }
 
-    private String path() {
+    final String path() {
         return "/topology/" + section();
     }
 
@@ -134,16 +134,17 @@ abstract class TopologyKind implements Kind {
 
     /** Adds the creation of a named object. */
     final void create(Planner planner, Stage stage, Planner.Validated object) {
+        planner.add(stage, creation(planner, object), put(planner, object.body()));
+    }
+
+    final Change creation(Planner planner, Planner.Validated object) {
         List<String> details =
                 withoutDefaults(object.body())
                         .propertyStream()
                         .filter(it -> !it.getKey().equals("name"))
                         .map(it -> it.getKey() + ": " + text(it.getValue()))
                         .toList();
-        planner.add(
-                stage,
-                planner.change(Change.Action.CREATE, this, object.resource().name(), details),
-                put(planner, object.body()));
+        return planner.change(Change.Action.CREATE, this, object.resource().name(), details);
     }
 
     /** Returns the declared objects that the broker accepts and does not have as given. */

@@ -6,6 +6,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.security.Principal;
 
 import org.osgi.annotation.versioning.ConsumerType;
@@ -14,6 +15,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -56,15 +59,49 @@ public interface ProtocolTopology {
     boolean delete(Actor actor, TopologyObject object);
 
     /**
-     * Like {@link #delete} for a queue, but refuses with {@code IN_USE} if it has any message. The
-     * check and the deletion are one step. By default, it refuses with {@code UNSUPPORTED}.
+     * Like {@link #delete} for a queue, but lets the caller delete the broker's queue, so that it
+     * can check the messages in the same step. By default, it refuses with {@code UNSUPPORTED}.
      *
-     * @param ifUnused true to refuse also if the queue has consumers
+     * @param ifUnused true to refuse with {@code IN_USE} if the queue has consumers
+     * @param deletion replaces {@link io.mortise.spi.queue.Queue#delete}. If its stage fails, the
+     *     bindings stay. It does not block
      */
-    default boolean deleteIfDrained(Actor actor, String queue, boolean ifUnused) {
+    default boolean deleteQueue(
+            Actor actor, String queue, boolean ifUnused, Supplier<CompletionStage<Long>> deletion) {
         throw new RefusedException(
-                Reason.UNSUPPORTED,
-                "the queue's plugin can delete it only by force: upgrade the plugin");
+                Reason.UNSUPPORTED, "the queue's plugin cannot guard a deletion: upgrade it");
+    }
+
+    /**
+     * Returns the queues that would keep less after a change of a policy, including those that the
+     * actor may not see. It refuses what {@link #put} or {@link #delete} would refuse, and changes
+     * nothing. By default, it refuses with {@code UNSUPPORTED}.
+     *
+     * @param deleted true if the policy would be deleted, and false if it would be stored
+     */
+    default List<Tightening> tightenings(
+            Actor actor, TopologyObject.PolicyObject policy, boolean deleted) {
+        throw new RefusedException(
+                Reason.UNSUPPORTED, "the plugin cannot preview a change of a policy: upgrade it");
+    }
+
+    /**
+     * The effect of a changed policy on one queue.
+     *
+     * @param queue the name, as in {@link io.mortise.spi.queue.QueueSpec#name}
+     * @param changes the settings by which it would keep less, such as {@code max-length: 5}
+     * @param options the options that it would have
+     * @param topicConfigs the configs that the topic of a stream would get; empty for other queues
+     */
+    record Tightening(
+            String queue,
+            List<String> changes,
+            QueueOptions options,
+            Map<String, String> topicConfigs) {
+        public Tightening {
+            changes = List.copyOf(changes);
+            topicConfigs = Map.copyOf(topicConfigs);
+        }
     }
 
     /**

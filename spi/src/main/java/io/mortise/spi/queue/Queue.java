@@ -162,12 +162,6 @@ public interface Queue {
     CompletionStage<Long> delete(boolean ifUnused, boolean ifEmpty, Executor executor);
 
     /**
-     * Like {@link #delete}, but refuses with {@code IN_USE} if the queue has any message: ready,
-     * delayed, unsettled or dead. The check and the deletion are one step.
-     */
-    CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor);
-
-    /**
      * Like {@link #consumeReadable}, for a consumer that receives only the messages that a selector
      * selects. It gets them in the queue's order, and holds up no messages that it does not select.
      * Its priority is guaranteed only among consumers with the same selector.

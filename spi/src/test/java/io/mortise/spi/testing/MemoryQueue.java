@@ -237,11 +237,6 @@ public final class MemoryQueue implements Queue {
     }
 
     @Override
-    public CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
-        throw new RefusedException(Reason.UNSUPPORTED, "this queue cannot count all its messages");
-    }
-
-    @Override
     public QueueConsumer consumeSelected(
             ConsumerSpec spec,
             QueueListener listener,

@@ -140,10 +140,10 @@ class GroupsTest {
         String reset = "/groups/shown/reset";
         api.post("/groups/shown/create", "{'to': 'offset', 'offset': 1, 'topic': 'shown'}");
         String confirmation =
-                "{'to': 'latest', 'positions': %s}"
+                "{'to': 'latest', 'bounds': %s}"
                         .formatted(
                                 api.post(reset, "{'to': 'latest', 'preview': true}")
-                                        .path("positions"));
+                                        .at("/loss/bounds"));
         api.post("/messages", "{'topic': 'shown', 'partition': 0, 'value': 'unseen'}");
 
         assertThat(column(api.post(reset, confirmation).path("positions"), "to"))

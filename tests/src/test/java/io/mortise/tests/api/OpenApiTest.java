@@ -135,6 +135,45 @@ class OpenApiTest {
     }
 
     @Test
+    void eachChangingOperationStatesWhetherItCanDiscard() {
+        JsonNode document = api.get("/openapi.json");
+        for (JsonNode path : document.path("paths")) {
+            for (String method : List.of("post", "put", "patch", "delete")) {
+                if (path.has(method)) {
+                    checkDeclaredDiscarding(document, path.get(method));
+                }
+            }
+        }
+    }
+
+    private static void checkDeclaredDiscarding(JsonNode document, JsonNode operation) {
+        String id = operation.path("operationId").asText();
+        String declared = operation.path("x-discards").asText();
+        assertThat(declared).as("x-discards of %s", id).isIn("never", "guarded", "unguarded");
+        if (declared.equals("guarded")) {
+            assertThat(members(document, operation.path("requestBody")))
+                    .as("the request of %s", id)
+                    .contains("preview", "bounds");
+            assertThat(members(document, operation.at("/responses/200")))
+                    .as("the response of %s", id)
+                    .contains("loss");
+        }
+    }
+
+    /** Returns the names of the members of a request or response. */
+    private static List<String> members(JsonNode document, JsonNode node) {
+        if (node.has("$ref")) {
+            return members(document, document.at(node.path("$ref").asText().substring(1)));
+        } else if (node.has("content")) {
+            return members(document, node.at("/content/application~1json/schema"));
+        }
+        List<String> names = new ArrayList<>();
+        node.path("properties").fieldNames().forEachRemaining(names::add);
+        node.path("allOf").forEach(it -> names.addAll(members(document, it)));
+        return names;
+    }
+
+    @Test
     void theCheckNoticesWhatIsMissingWrongOrNotDocumented() {
         for (String answer : List.of("{}", "{'purged': 'one'}", "{'purged': 1, 'more': 1}")) {
             assertThatThrownBy(
@@ -222,6 +261,7 @@ class OpenApiTest {
                 "PATCH",
                 "/topics/gone",
                 "{'partitions': 9, 'configs': {'retention.ms': null}}");
+        api.post("/topics/gone/delete", "{'preview': true}");
         api.call(200, "DELETE", "/topics/gone", "");
         api.post(
                 "/messages",
@@ -387,9 +427,19 @@ class OpenApiTest {
         api.post("/connectors/l/source-access", "");
         api.post("/connectors/l/verification", "{'topics': ['linked']}");
         api.await("/connectors/l/verification", it -> it.path("state").asText().equals("EQUAL"));
-        api.post("/connectors/l/promote", "{'force': true, 'reverse': true}");
+        JsonNode bounds =
+                api.post("/connectors/l/promote", "{'force': true, 'preview': true}")
+                        .at("/loss/bounds");
+        api.refused(409, "POST", "/connectors/l/promote", "{'force': true, 'bounds': []}");
+        api.post(
+                "/connectors/l/promote",
+                "{'force': true, 'reverse': true, 'bounds': " + bounds + "}");
         api.post("/connectors/l/revert", "{'force': true}");
-        api.call(200, "DELETE", "/connectors/l?force=true", "");
+        assertThat(api.command(0, "link", "delete", "l", "--dry-run"))
+                .contains("link 'l' keeps forgotten producers out");
+        api.refused(409, "POST", "/connectors/l/delete", "{'bounds': []}");
+        bounds = api.post("/connectors/l/delete", "{'preview': true}").at("/loss/bounds");
+        api.post("/connectors/l/delete", "{'bounds': " + bounds + "}");
         api.call(200, "DELETE", "/topics/linked", "");
 
         plansBeside(installed);

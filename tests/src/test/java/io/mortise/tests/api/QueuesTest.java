@@ -171,7 +171,8 @@ class QueuesTest {
                         JSON.readTree(
                                 """
                                 {"replayed": 2, "skipped": 3, "skippedBecause": {"it is not a dead letter": 1,
-                                 "queue 'full' is full": 1, "queue 'removed' does not exist any more": 1}}\
+                                 "queue 'full' is full": 1, "queue 'removed' does not exist any more": 1},
+                                 "loss": {"count": 0, "atRisk": 0, "findings": []}}\
                                 """));
 
         assertThat(values("/queues/alive")).containsExactly("1", "2");
@@ -312,7 +313,7 @@ class QueuesTest {
     }
 
     @Test
-    void moveEndsWhenAConsumerAppearsAndCountsTheDuplicates() throws Exception {
+    void moveEndsWhenAConsumerAppearsAndDuplicatesNothing() throws Exception {
         int count = 10_000;
         declare("watched", Map.of());
         declare("aside", Map.of());
@@ -326,12 +327,11 @@ class QueuesTest {
         channel.basicConsume("watched", true, (_, _) -> consumed.incrementAndGet(), _ -> {});
 
         int moved = move.join().path("moved").asInt();
-        int duplicated = move.join().path("duplicated").asInt();
-        assertThat(duplicated).isLessThanOrEqualTo(500);
+        assertThat(move.join().has("duplicated")).isFalse();
         assertThat(channel.messageCount("aside")).isEqualTo(moved);
-        api.await("/queues/watched", _ -> consumed.get() >= count - moved + duplicated);
+        api.await("/queues/watched", _ -> consumed.get() >= count - moved);
         assertThat(channel.messageCount("watched")).isZero();
-        assertThat(consumed).hasValue(count - moved + duplicated);
+        assertThat(consumed).hasValue(count - moved);
     }
 
     @Test
@@ -342,6 +342,8 @@ class QueuesTest {
         declare("picky", Map.of("x-mortise-selector", "colour = 'red'"));
         declare("astray", Map.of("x-message-ttl", 600_000, "x-dead-letter-exchange", "absent"));
         declare("plain", Map.of());
+        declare("aging", Map.of("x-queue-type", "stream", "x-max-age", "1h"));
+        declare("small", Map.of("x-queue-type", "stream", "x-max-length-bytes", 1_000));
         Map<String, Object> waiting = new HashMap<>(dyingInto("keeper"));
         waiting.put("x-message-ttl", 600_000);
         declare("waiting", waiting);
@@ -353,6 +355,10 @@ class QueuesTest {
         for (String target : List.of("idle", "picky", "astray")) {
             assertThat(api.refused(409, "POST", "/queues/origin/move", "{'to': '" + target + "'}"))
                     .contains("queue '" + target + "'");
+        }
+        for (String target : List.of("aging", "small")) {
+            assertThat(api.refused(409, "POST", "/queues/origin/move", "{'to': '" + target + "'}"))
+                    .contains("stream '" + target + "'", "retention");
         }
         assertThat(api.command(0, "queue", "move", "origin", "--to", "plain"))
                 .startsWith("moved 1\nskipped 1: messages expire in queue 'plain'");
@@ -393,7 +399,7 @@ class QueuesTest {
     private static List<Integer> confirmTwice(String action, String members, String count)
             throws Exception {
         String path = "/queues/shown/" + action;
-        JsonNode bounds = api.post(path, "{" + members + "'preview': true}").path("bounds");
+        JsonNode bounds = api.post(path, "{" + members + "'preview': true}").at("/loss/bounds");
         publish("shown", "after " + action);
         String body = "{" + members + "'bounds': " + bounds + "}";
         return List.of(
@@ -408,18 +414,21 @@ class QueuesTest {
         long second = channel.basicGet("returning", false).getEnvelope().getDeliveryTag();
         channel.basicReject(first, true);
         api.await("/queues/returning", it -> it.path("ready").asInt() == 2);
-        JsonNode bounds = api.post("/queues/returning/purge", "{'preview': true}").path("bounds");
+        JsonNode bounds =
+                api.post("/queues/returning/purge", "{'preview': true}").at("/loss/bounds");
         channel.basicReject(second, true);
         api.await("/queues/returning", it -> it.path("ready").asInt() == 3);
 
         api.refused(409, "POST", "/queues/returning/purge", "{'bounds': " + bounds + "}");
 
         assertThat(values("/queues/returning")).containsExactly("1", "2", "3");
+        channel.basicGet("returning", true); // The number is now that of the preview.
+        api.refused(409, "POST", "/queues/returning/purge", "{'bounds': " + bounds + "}");
     }
 
     @Test
     void brokerRefusesToDeleteAQueueThatHasAnyMessageOrAConsumer() throws Exception {
-        String path = "/topology/queues/delete?ifEmpty=true&ifUnused=true";
+        String path = "/topology/queues/delete?ifUnused=true";
         declare("guarded", Map.of());
         declare("guarded-log", Map.of("x-queue-type", "stream"));
         channel.queueBind("guarded", "amq.direct", "guarded");
@@ -427,9 +436,9 @@ class QueuesTest {
         publish("guarded-log", "kept");
         long tag = channel.basicGet("guarded", false).getEnvelope().getDeliveryTag();
 
-        assertThat(api.refused(409, "POST", path, "{'name': 'guarded'}"))
+        assertThat(api.refused(409, "POST", path, "{'name': 'guarded', 'bounds': []}"))
                 .contains("has 1 messages");
-        assertThat(api.refused(409, "POST", path, "{'name': 'guarded-log'}"))
+        assertThat(api.refused(409, "POST", path, "{'name': 'guarded-log', 'bounds': []}"))
                 .contains("has 1 messages");
         channel.basicAck(tag, false);
         String consumer = channel.basicConsume("guarded", true, (_, _) -> {}, _ -> {});
@@ -442,7 +451,9 @@ class QueuesTest {
     }
 
     @Test
-    void onlyForceLeavesQueuesToThePolicyOfAnother() {
+    void onlyForceLeavesQueuesToThePolicyOfAnother() throws Exception {
+        declare("p-big", Map.of());
+        publish("p-big", "stored");
         String set = "exchange set-policy ";
         api.command(0, (set + "low --pattern ^p- --set max-length=5 --force").split(" "));
         api.command(
@@ -475,12 +486,16 @@ class QueuesTest {
     }
 
     @Test
-    void aPolicyIsChangedInPlaceAndOnlyForceLowersALimit() {
+    void aPolicyIsChangedInPlaceAndOnlyForceLowersALimit() throws Exception {
+        declare("limited-by-policy", Map.of());
+        publish("limited-by-policy", "stored");
         String set = "exchange set-policy limits ";
         api.command(1, (set + "--set max-length=5").split(" "));
         api.command(
                 0,
-                (set + "--pattern ^limited --set max-length=5 --set dead-letter-exchange=7 --force")
+                (set
+                                + "--pattern ^limited-by --set max-length=5 --set"
+                                + " dead-letter-exchange=7 --force")
                         .split(" "));
 
         api.command(0, (set + "--set max-length=50").split(" "));

@@ -55,7 +55,10 @@ class SessionPruningTest {
             assertThat(matching(api, "'prefix': 'valve-1', 'disconnectedSeconds': 1"))
                     .containsExactly("valve-1");
             assertThat(api.post(PATH + "?tenant=other", "{'pattern': '*'}"))
-                    .isEqualTo(json("{'sessions': 0}"));
+                    .isEqualTo(
+                            json(
+                                    "{'sessions': 0, 'loss': {'count': 0, 'atRisk': 0, 'findings':"
+                                            + " []}}"));
             assertThat(api.command(0, "session", "prune", "--prefix=pump", "--dry-run"))
                     .contains("pump-1", "would delete 2 sessions");
 
@@ -101,7 +104,10 @@ class SessionPruningTest {
             JsonNode events = api.get("/audit?user=closer").path("events");
             assertThat(events).hasSize(1);
             assertThat(events.at("/0/details"))
-                    .isEqualTo(json("{'user': 'watcher', 'sessions': 1}"));
+                    .isEqualTo(
+                            json(
+                                    "{'user': 'watcher', 'sessions': 1, 'loss': {'count': 1,"
+                                            + " 'atRisk': 0, 'findings': []}}"));
         }
     }
 

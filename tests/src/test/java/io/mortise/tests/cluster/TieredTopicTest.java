@@ -83,10 +83,10 @@ class TieredTopicTest {
         assertThat(node.read("t")).containsExactly("1=value-b", "2=value-c");
         assertThat(objectsWith(bucket, "value-a")).isEmpty();
 
-        run(node, "topic config t --config retention.bytes=10");
+        run(node, "topic config t --config retention.bytes=10 --force");
         sync(node);
         assertThat(node.read("t")).containsExactly("2=value-c");
-        run(node, "topic config t --config retention.ms=1");
+        run(node, "topic config t --config retention.ms=1 --force");
         sync(node);
         assertThat(objectsWith(bucket, "value-")).isEmpty();
 
@@ -237,7 +237,7 @@ class TieredTopicTest {
         }
         run(node, "topic config t --set local.retention.ms=0");
         awaitCold(node, "t");
-        run(node, "topic config t --set retention.ms=1d");
+        run(node, "topic config t --set retention.ms=1d --force");
         sync(node);
         assertThat(node.read("t")).containsExactly("1=new");
     }

@@ -80,7 +80,7 @@ class IcebergTableTest {
 
             Tool.run(broker, "mosquitto_pub -q 1 -t factory/line1/temp -m '{\"celsius\":1}'");
             awaitWritten(broker, 5);
-            run(broker, "topic config factory --set retention.ms=1 --set segment.ms=1000");
+            run(broker, "topic config factory --set retention.ms=1 --set segment.ms=1000 --force");
             ConnectorBroker.await(
                     () -> Tool.run(broker, "kcat -b localhost:9092 -C -t factory -e -q").isEmpty(),
                     () -> "retention has not emptied the topic");

@@ -45,7 +45,8 @@ final class KeptOrder implements KeptFeature {
                     "config",
                     FanoutQueues.TOPIC_PREFIX + exchange,
                     "--set",
-                    "retention.ms=1");
+                    "retention.ms=1",
+                    "--force");
         }
         Await.until(
                 "retention to move the messages",

@@ -109,7 +109,7 @@ class FullTenantTest {
                         broker,
                         200,
                         "PATCH /topics/t?tenant=logs",
-                        "{'configs': {'retention.bytes': '250000'}}");
+                        "{'configs': {'retention.bytes': '250000'}, 'force': true}");
                 awaitRoom(broker, tenant);
                 device.publish("t/a", text(MESSAGES));
             }

@@ -24,6 +24,7 @@ enum Scope {
                     GET,POST /topics; GET,PATCH,DELETE /topics/{name}; GET /topics/{name}/consumers
                     GET /topics/{name}/history; GET /topics/{name}/flow; GET /queues/{name}/history
                     GET /groups/{name}/history; GET /clients/{id}/history; GET,POST /topics/{name}/move
+                    POST /topics/{name}/delete
                     GET /transactions; GET /configs; GET,POST /messages; GET,DELETE /retained
                     GET /retained/{name}; GET /delayed; GET,DELETE /delayed/{name}
                     DELETE /delayed/{name}/{id}; GET /clients; GET,DELETE /clients/{id}; GET /sessions
@@ -49,7 +50,7 @@ enum Scope {
                     POST /connectors/{name}/replay; POST /connectors/{name}/tasks/{task}/restart
                     POST /connectors/{name}/sync; POST /connectors/{name}/source-access
                     GET,POST /connectors/{name}/verification; POST /connectors/{name}/promote
-                    POST /connectors/{name}/revert
+                    POST /connectors/{name}/revert; POST /connectors/{name}/delete
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}
                     POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback

@@ -11,12 +11,14 @@ paths:
   /notice/text:
     put:
       operationId: setNotice
+      x-discards: never
       summary: Announce maintenance
       responses:
         '200': {description: OK}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteNotice
+      x-discards: never
       summary: End the maintenance
       responses:
         '200': {description: OK}

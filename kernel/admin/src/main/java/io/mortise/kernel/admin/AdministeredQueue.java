@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * A queue together with its description by the protocol that declared it.
@@ -58,6 +60,23 @@ public record AdministeredQueue(
         AdministeredQueue found = described(queue, protocols);
         call.require(operation, ResourceType.QUEUE, found.description.name());
         return found;
+    }
+
+    /**
+     * Returns the queue that a protocol's clients know by a name, or null. A protocol escapes the
+     * few names that the broker reserves.
+     */
+    public static @Nullable NamedQueue withClientsName(
+            TenantId tenant, String name, QueueRegistry queues, RunningProtocols protocols) {
+        Predicate<NamedQueue> hasName =
+                queue -> {
+                    AdministeredQueue found = described(queue, protocols);
+                    return found.protocol != null && found.description.name().equals(name);
+                };
+        return Optional.ofNullable(queues.find(tenant, name))
+                .filter(hasName)
+                .or(() -> all(queues, tenant).stream().filter(hasName).findAny())
+                .orElse(null);
     }
 
     /** Returns the declared queues and the shared subscriptions of a tenant. */

@@ -37,7 +37,11 @@ public final class RequestAudit {
     private static final String MESSAGES = "/api/v1/messages";
     private static final String PLUGINS = "/api/v1/plugins";
     private static final String DELETE_SESSIONS = "/api/v1/sessions/delete";
-    private static final Pattern RESET = Pattern.compile("/api/v1/groups/[^/]+/reset");
+    private static final Pattern GUARDED =
+            Pattern.compile(
+                    "POST /api/v1/(groups/[^/]+/reset|queues/[^/]+/(replay|move|discard|purge)"
+                        + "|(topics|topology|connectors)/[^/]+/delete|sessions/delete|connectors/[^/]+/promote)|PATCH"
+                        + " /api/v1/topics/[^/]+|PUT /api/v1/topology/[^/]+");
     private static final Pattern TOPOLOGY_CHECK =
             Pattern.compile("/api/v1/topology/[^/]+/validate");
     private static final Pattern PUBLISH = Pattern.compile("/api/v1/exchanges/[^/]+/publish");
@@ -142,11 +146,18 @@ public final class RequestAudit {
     }
 
     /**
-     * Returns true for a read-only request. Only a group reset honours {@code preview}, and only
+     * Returns true for a read-only request. Only a guarded route honours {@code preview}, and only
      * the deletion of sessions {@code dryRun}; other routes may ignore their body and make the
      * change.
      */
     private static boolean changesNothing(Request request) {
+        ObjectNode guarded =
+                GUARDED.matcher(request.method() + " " + request.path()).matches()
+                        ? object(request.body())
+                        : null;
+        if (guarded != null && guarded.path("preview").booleanValue()) {
+            return true;
+        }
         if (!request.method().equals("POST")) {
             return request.method().equals("GET");
         }
@@ -154,11 +165,9 @@ public final class RequestAudit {
             ObjectNode filter = object(request.body());
             return filter != null && filter.path("dryRun").booleanValue();
         }
-        ObjectNode reset = RESET.matcher(request.path()).matches() ? object(request.body()) : null;
         return CHECKS.contains(request.path())
                 || DECODE.matcher(request.path()).matches()
-                || TOPOLOGY_CHECK.matcher(request.path()).matches()
-                || (reset != null && reset.path("preview").booleanValue());
+                || TOPOLOGY_CHECK.matcher(request.path()).matches();
     }
 
     /**

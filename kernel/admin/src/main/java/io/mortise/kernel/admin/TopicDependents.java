@@ -3,16 +3,13 @@
 
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Scheduler;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,12 +75,9 @@ public final class TopicDependents {
                         });
     }
 
-    /**
-     * Deletes a topic for the administration API, unless it has a dependent of any kind. Blocks.
-     */
-    void delete(BrokerTopics topics, Topic topic) {
+    /** Throws if a topic has a dependent of any kind, or if that is unknown. Blocks. */
+    void requireNoneOfAnyKind(Topic topic) {
         requireNone(topic, _ -> true, howToForce(topic)).toCompletableFuture().join();
-        topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
     }
 
     private CompletableFuture<Optional<String>> lossWarning(Topic topic) {
@@ -101,20 +95,20 @@ public final class TopicDependents {
                                                                 dependents)));
     }
 
-    /**
-     * Deletes a topic even if it has dependents, and logs what was lost. Blocks.
-     *
-     * @return the warning that was logged, or null if the topic had no dependents
-     */
-    @Nullable String forceDelete(Topics topics, Topic topic) {
-        String dependents =
-                describe(topic, _ -> true, "")
-                        .exceptionally(_ -> "any queues and sessions that needed it")
-                        .join();
-        topics.delete(topic.id()).toCompletableFuture().join();
-        if (dependents.isEmpty()) {
-            return null;
-        }
+    /** Names the dependents of every kind; empty if there are none. Blocks. */
+    String names(Topic topic) {
+        return describe(topic, _ -> true, howToForce(topic)).join();
+    }
+
+    /** Like {@link #names}, but does not fail if they are unknown. */
+    String namesOrAny(Topic topic) {
+        return describe(topic, _ -> true, "")
+                .exceptionally(_ -> "any queues and sessions that needed it")
+                .join();
+    }
+
+    /** Logs that a topic was deleted in spite of its dependents, and returns the warning. */
+    static String reportLoss(Topic topic, String dependents) {
         String warning =
                 "topic '%s' of tenant '%s' was deleted by force, with the messages for %s"
                         .formatted(topic.name(), topic.tenant().name(), dependents);

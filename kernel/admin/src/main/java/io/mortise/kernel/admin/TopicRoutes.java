@@ -25,10 +25,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** {@code /topics} and {@code /configs}. */
 public final class TopicRoutes {
+    private static final int CONFIG_LOCKS = 64;
+
+    /** Held from the check of a topic's new configs to their commit, by the hash of its id. */
+    private final List<ReentrantLock> configLocks =
+            Stream.generate(ReentrantLock::new).limit(CONFIG_LOCKS).toList();
+
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
     private final TopicDependents dependents;
@@ -66,7 +75,9 @@ public final class TopicRoutes {
                 "POST", "/topics/validate", Right.CHECKED_BY_HANDLER, new TopicValidation(topics));
         router.route("GET", one, describe, call -> routes.details(call, routes.topic(call)));
         router.route("PATCH", one, describe, routes::alter);
-        router.route("DELETE", one, delete, routes::delete);
+        router.route("DELETE", one, delete, call -> routes.delete(call, Guard.ofQuery(call)));
+        router.route(
+                "POST", one + "/delete", delete, call -> routes.delete(call, Guard.ofBody(call)));
         router.route(
                 "GET",
                 "/configs",
@@ -122,7 +133,8 @@ public final class TopicRoutes {
     }
 
     private Object alter(AdminCall call) {
-        AdminCall.Body body = call.body("partitions", "configs");
+        AdminCall.Body body = call.body(Guard.members("partitions", "configs", "force"));
+        Guard guard = Guard.of(body);
         String name = call.variable("name");
         if (body.has("configs")) {
             call.require(Operation.ALTER_CONFIGS, ResourceType.TOPIC, name);
@@ -131,24 +143,32 @@ public final class TopicRoutes {
             call.require(Operation.ALTER, ResourceType.TOPIC, name);
         }
         BrokerTopic topic = clients(topic(call));
-        if (body.has("configs")) {
-            topics.alterConfig(topic.id(), body.map("configs")).toCompletableFuture().join();
-        }
-        if (body.has("partitions")) {
+        Loss loss = body.has("configs") ? configure(topic, body.map("configs"), guard) : Loss.NONE;
+        if (body.has("partitions") && !guard.isPreview()) {
             int total = body.integer("partitions", -1);
             topics.addPartitions(topic.id(), total).toCompletableFuture().join();
         }
-        return details(call, topic);
+        return guard.answer(details(call, topic), loss);
     }
 
-    private @Nullable Object delete(AdminCall call) {
-        BrokerTopic topic = clients(topic(call));
-        if (!call.anyQuery().flag("force")) {
-            dependents.delete(topics, topic);
-            return null;
+    private Loss configure(BrokerTopic topic, Map<String, @Nullable String> changes, Guard guard) {
+        Lock lock = configLocks.get(Math.floorMod(topic.id().hashCode(), CONFIG_LOCKS));
+        lock.lock();
+        try {
+            topics.validateConfig(topic.id(), changes).toCompletableFuture().join();
+            Loss loss = TopicLosses.ofChange(topics, topic, changes);
+            if (!guard.isPreview()) {
+                guard.admitSideEffect(loss);
+                topics.alterConfig(topic.id(), changes).toCompletableFuture().join();
+            }
+            return loss;
+        } finally {
+            lock.unlock();
         }
-        String warning = dependents.forceDelete(topics, topic);
-        return warning == null ? null : Map.of("warning", warning);
+    }
+
+    private Object delete(AdminCall call, Guard guard) {
+        return new TopicDeletion(topics, dependents, clients(topic(call)), guard).run();
     }
 
     private BrokerTopic topic(AdminCall call) {

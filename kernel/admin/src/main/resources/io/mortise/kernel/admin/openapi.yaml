@@ -7,7 +7,7 @@ openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused.
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused. Each changing operation states in x-discards whether it can discard messages, sessions or positions (never), has a preview and a confirmation for that (guarded), or takes the request as the confirmation (unguarded).
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
@@ -46,6 +46,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: createTopic
+      x-discards: never
       tags: [topics]
       summary: Create a topic
       description: Needs `create` on the topic.
@@ -66,6 +67,7 @@ paths:
   /topics/validate:
     post:
       operationId: validateTopics
+      x-discards: never
       tags: [topics]
       summary: Check that topics can be created as given, or changed to be so
       description: >-
@@ -115,9 +117,10 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: alterTopic
+      x-discards: guarded
       tags: [topics]
       summary: Add partitions or change configs
-      description: Needs `alter` for partitions, `alter_configs` for configs.
+      description: Refused with 409 if a lower retention would delete messages at once, unless it is confirmed or forced. Needs `alter` for partitions, `alter_configs` for configs.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -125,13 +128,19 @@ paths:
           application/json:
             schema:
               type: object
-              properties: {partitions: {type: integer, description: The new total number of partitions}, configs: {$ref: '#/components/schemas/Settings'}}
+              properties:
+                partitions: {type: integer, description: The new total number of partitions}
+                configs: {$ref: '#/components/schemas/Settings'}
+                force: {type: boolean, description: Also if a lower retention deletes messages at once}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/TopicDetails'}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTopic
+      x-discards: unguarded
       tags: [topics]
       summary: Delete a topic and its messages
       description: Refused with 409 while queues or persistent sessions have messages pending in it. Needs `delete` on the topic.
@@ -139,9 +148,30 @@ paths:
         - {$ref: '#/components/parameters/tenant'}
         - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete the topic even if queues or sessions lose messages}
       responses:
-        '200':
-          description: Deleted
-          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}}}}}
+        '200': {$ref: '#/components/responses/TopicDeletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /topics/{name}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: deleteTopicWithPreview
+      x-discards: guarded
+      tags: [topics]
+      summary: Preview or confirm the deletion of a topic
+      description: Like `DELETE /topics/{name}`. A confirmation also gives up the pending messages that its preview named.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                force: {type: boolean, description: Delete the topic even if queues or sessions lose messages}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/TopicDeletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /topics/{name}/move:
@@ -157,6 +187,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: moveTopic
+      x-discards: unguarded
       tags: [topics]
       summary: Move a topic with its existing records to a storage engine
       description: Sets `storage.engine`, and returns while the nodes copy. The request may be repeated. Needs `alter_configs` on the topic, and for an internal topic also `alter` on the cluster resource `broker`.
@@ -255,6 +286,7 @@ paths:
       - {name: name, in: path, required: true, schema: {type: string, maxLength: 512}, description: 'A client id, a user name, an IP address, or a network such as `10.0.0.0/8`'}
     put:
       operationId: putBan
+      x-discards: never
       tags: [clients]
       summary: Add or replace a ban
       description: Disconnects the matching MQTT clients and refuses them from then on. Needs `delete` on the cluster resource `clients`.
@@ -273,6 +305,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: removeBan
+      x-discards: never
       tags: [clients]
       summary: Remove a ban
       description: Needs `delete` on the cluster resource `clients`.
@@ -297,6 +330,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: startTrace
+      x-discards: never
       tags: [clients]
       summary: Start a trace of one client or one topic filter
       description: Needs `delete` on the cluster resource `clients`.
@@ -346,6 +380,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTrace
+      x-discards: unguarded
       tags: [clients]
       summary: Stop a trace and discard its packets
       description: Needs `delete` on the cluster resource `clients`.
@@ -358,6 +393,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     post:
       operationId: stopTrace
+      x-discards: never
       tags: [clients]
       summary: Stop a trace and keep its packets
       description: Needs `delete` on the cluster resource `clients`.
@@ -385,6 +421,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: installPlugin
+      x-discards: never
       tags: [plugins]
       summary: Install or upgrade a plugin
       description: Needs `create` on the plugin `*`, or on the plugin id if the plugin is shipped with the broker.
@@ -401,6 +438,7 @@ paths:
   /plugins/verify:
     post:
       operationId: verifyPlugin
+      x-discards: never
       tags: [plugins]
       summary: Verify a bundle and report what installing it would change
       description: Needs `create` on the plugin `*`, or on the plugin id if the plugin is shipped with the broker.
@@ -436,6 +474,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: uninstallPlugin
+      x-discards: unguarded
       tags: [plugins]
       summary: Uninstall a plugin
       description: Needs `delete` on the plugin.
@@ -448,6 +487,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     post:
       operationId: rollBackPlugin
+      x-discards: never
       tags: [plugins]
       summary: Return a plugin to the version that it had before its last upgrade
       description: Needs `create` on the plugin `*`.
@@ -459,6 +499,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     post:
       operationId: startPlugin
+      x-discards: never
       tags: [plugins]
       summary: Start a plugin
       description: Needs `alter` on the plugin.
@@ -470,6 +511,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     post:
       operationId: stopPlugin
+      x-discards: never
       tags: [plugins]
       summary: Stop a plugin and keep it stopped across restarts
       description: Needs `alter` on the plugin.
@@ -493,6 +535,7 @@ paths:
   /login:
     post:
       operationId: logIn
+      x-discards: never
       tags: [access]
       summary: Log in and start a session
       security: []
@@ -521,6 +564,7 @@ paths:
   /logout:
     post:
       operationId: logOut
+      x-discards: never
       tags: [access]
       summary: End the caller's session
       responses:
@@ -539,6 +583,7 @@ paths:
   /login-links:
     post:
       operationId: createLoginLink
+      x-discards: never
       tags: [access]
       summary: Create a single-use link that logs in as the owner
       description: Needs the admin token.
@@ -593,6 +638,7 @@ paths:
   /users/validate:
     post:
       operationId: validateUsers
+      x-discards: never
       tags: [access]
       summary: Check that users can be stored as given, and compare their secrets
       description: >-
@@ -641,6 +687,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     put:
       operationId: putUser
+      x-discards: never
       tags: [access]
       summary: Create a user, or change its password, role or groups
       description: Needs `create` or `alter` on the user.
@@ -678,6 +725,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteUser
+      x-discards: never
       tags: [access]
       summary: Remove a user with its role and the rules that allow it something
       description: Needs `delete` on the user.
@@ -703,6 +751,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: addRule
+      x-discards: never
       tags: [access]
       summary: Add a rule, or a list of rules atomically
       description: Needs `alter` on the user to whom the rule applies, or on the user `*` for a group's rule.
@@ -767,6 +816,7 @@ paths:
   /rules/validate:
     post:
       operationId: validateRules
+      x-discards: never
       tags: [access]
       summary: Check rules without adding them
       description: >-
@@ -803,6 +853,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     delete:
       operationId: deleteRule
+      x-discards: never
       tags: [access]
       summary: Remove a rule
       description: Needs `alter` on the user to whom the rule applies.
@@ -930,6 +981,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     delete:
       operationId: removeMember
+      x-discards: unguarded
       tags: [broker]
       summary: Remove a node from the cluster
       description: Needs `alter` on the cluster resource `broker`. Waits up to 20 s for the removal, unless the node is the active one.
@@ -973,6 +1025,7 @@ paths:
   /tenants/validate:
     post:
       operationId: validateTenants
+      x-discards: never
       tags: [broker]
       summary: Check that tenants can be isolated with the given quotas and no others
       description: Changes nothing. Needs `describe` on the cluster resource `broker`, and for a difference `alter` in the tenant `default`.
@@ -1057,6 +1110,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: changeTenant
+      x-discards: never
       tags: [broker]
       summary: Change or remove quotas of an isolated tenant
       description: Needs `alter` on the cluster resource `broker` in the tenant `default`.
@@ -1081,6 +1135,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     put:
       operationId: putTenant
+      x-discards: never
       tags: [broker]
       summary: Create an isolated tenant, or isolate one that is in use
       description: Needs `alter` on the cluster resource `broker` in the tenant `default`.
@@ -1106,6 +1161,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTenant
+      x-discards: unguarded
       tags: [broker]
       summary: Delete an empty tenant
       description: Needs `alter` on the cluster resource `broker` in the tenant `default`. Fails with 409 if the tenant has contents.
@@ -1194,6 +1250,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/engine'}]
     post:
       operationId: checkStorage
+      x-discards: never
       tags: [broker]
       summary: Verify all data in a storage engine by reading it
       description: Needs `alter` on the cluster resource `broker`.
@@ -1231,6 +1288,7 @@ paths:
   /backups:
     post:
       operationId: createBackup
+      x-discards: never
       tags: [broker]
       summary: Write a backup and respond when it is complete
       description: Needs `alter` on the cluster resource `broker`.
@@ -1299,9 +1357,32 @@ components:
     Refused:
       description: '400 invalid request, 401 authentication required, 403 not authorized, 404 not found, 409 already exists or in use, 413 too large, 500 operator action required, 503 temporarily unavailable (retry)'
       content: {application/json: {schema: {$ref: '#/components/schemas/Refusal'}}}
+    TopicDeletion:
+      description: Deleted, unless the request is a preview
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}
+              loss: {$ref: '#/components/schemas/Loss'}
     TopicDetails: {description: The topic, content: {application/json: {schema: {$ref: '#/components/schemas/TopicDetails'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
+    Preview: {type: boolean, description: Changes nothing and answers with the `loss` and its bounds}
+    Bounds:
+      type: array
+      items: {type: string}
+      description: The `loss.bounds` of a preview. The request discards nothing beyond them, or is refused with 409. An empty list accepts no loss
+    Loss:
+      type: object
+      description: What the request has discarded or, in a preview, would discard
+      required: [count, atRisk, findings]
+      properties:
+        count: {type: integer, format: int64, description: 'The messages or sessions that are discarded at once. For a lower retention or limit, an upper estimate'}
+        atRisk: {type: integer, format: int64, description: The stored messages to which a lower retention or limit applies}
+        findings: {type: array, items: {type: string}, description: Describe the loss}
+        bounds: {type: array, items: {type: string}, description: Only in a preview. They confirm it}
     JournalGroup:
       type: object
       properties:
@@ -1435,6 +1516,7 @@ components:
           properties:
             configsInForce: {$ref: '#/components/schemas/Texts'}
             warning: {type: string, description: Present if the local retention exceeds the total one}
+            loss: {$ref: '#/components/schemas/Loss'}
             configsReadable: {$ref: '#/components/schemas/Texts', description: 'The effective durations and sizes in human-readable form, such as `7 d`, `about 1 MiB` or `unlimited`'}
             hiddenByTransactions: {type: integer, format: int64, description: The number of offsets that readers of committed records cannot see yet}
             partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}

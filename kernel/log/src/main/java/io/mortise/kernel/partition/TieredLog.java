@@ -69,6 +69,10 @@ public final class TieredLog {
         return ((PartitionLog) partition).tier();
     }
 
+    long wallMillis() {
+        return context.clock().wallMillis();
+    }
+
     void leadershipWon() {
         endAtLeadership = log.logEndOffset();
         local.leadershipWon();

@@ -476,7 +476,12 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                 executor,
                 reply ->
                         reader.upToDate(
-                                () -> complete(reply, WaitingMessages.ranges(reader), null)));
+                                () ->
+                                        complete(
+                                                reply,
+                                                WaitingMessages.withUnready(
+                                                        reader, WaitingMessages.ranges(reader)),
+                                                null)));
     }
 
     /** Drops those messages of a preview that are still ready, and returns their number. */
@@ -520,7 +525,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     private boolean hasGrown(ReadyRange range) {
         ReadyQueue line = WaitingMessages.line(reader, range);
-        return line != null && line.waiting().count(range.from(), range.to()) > range.ready();
+        return line != null && range.isExceededBy(line.waiting());
     }
 
     private Refusal outdatedPreview() {
@@ -583,25 +588,37 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                                 }));
     }
 
-    @Override
-    public CompletionStage<Long> deleteIfDrained(boolean ifUnused, Executor executor) {
-        return ask(executor, reply -> reader.afterAppended(() -> deleteIfDrained(ifUnused, reply)));
+    /** Returns the messages that a deletion would discard now. */
+    public CompletionStage<QueueContents> contents(Executor executor) {
+        return ask(
+                executor,
+                reply ->
+                        reader.afterAppended(
+                                () -> complete(reply, QueueContents.of(reader), null)));
     }
 
-    private void deleteIfDrained(boolean ifUnused, RepliedStage<Long> reply) {
-        QueueCounts counts = reader.statistics().counts();
-        long messages = counts.ready() + counts.inFlight() + counts.delayed() + counts.dead();
+    /**
+     * Like {@link #delete}, after a check that runs in the same step.
+     *
+     * @param check throws a {@link RefusedException} to keep the queue. It must not block
+     */
+    public CompletionStage<Long> deleteAfter(Consumer<QueueContents> check, Executor executor) {
+        return ask(executor, reply -> reader.afterAppended(() -> deleteAfter(check, reply)));
+    }
+
+    private void deleteAfter(Consumer<QueueContents> check, RepliedStage<Long> reply) {
         Refusal gone = gone();
         if (gone != null) {
             reply.refuse(gone);
-        } else if (messages > 0 || (ifUnused && counts.consumers() > 0)) {
-            reply.refuse(
-                    Reason.IN_USE,
-                    "queue '%s' has %d messages and %d consumers"
-                            .formatted(spec().name(), messages, counts.consumers()));
-        } else {
-            delete(reply);
+            return;
         }
+        try {
+            check.accept(QueueContents.of(reader));
+        } catch (RefusedException refused) {
+            reply.refuse(refused.refusal());
+            return;
+        }
+        delete(reply);
     }
 
     private @Nullable Refusal refusal(boolean ifUnused, boolean ifEmpty) {

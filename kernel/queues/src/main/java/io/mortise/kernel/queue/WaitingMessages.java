@@ -6,9 +6,11 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.backlog.ActiveMessages;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.ReadyQueues;
+import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.core.ReadyQueue;
 import io.mortise.kernel.queue.offset.Offsets;
 import io.mortise.kernel.queue.reader.QueueReader;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,33 @@ public final class WaitingMessages {
         return ranges;
     }
 
+    /** Adds the unready offsets to ranges. Must be called on the queue's executor. */
+    static List<ReadyRange> withUnready(QueueReader reader, List<ReadyRange> ranges) {
+        List<ReadyRange> completed = new ArrayList<>();
+        for (ReadyRange range : ranges) {
+            Backlog backlog = reader.backlogs().busy(range.partition());
+            List<Long> unready = new ArrayList<>();
+            if (backlog != null) {
+                backlog.active()
+                        .eachUnready(
+                                offset -> {
+                                    if (offset >= range.from()
+                                            && offset < range.to()
+                                            && unready.size() < ReadyRange.MAX_UNREADY) {
+                                        unready.add(offset);
+                                    }
+                                });
+            }
+            completed.add(range.withUnready(unready));
+        }
+        return completed;
+    }
+
+    /** Completes the ranges that a preview has covered; see {@link ReadyRange#unready}. */
+    public CompletionStage<List<ReadyRange>> withUnready(List<ReadyRange> ranges) {
+        return queue.ask(Runnable::run, reply -> reply.complete(withUnready(reader, ranges), null));
+    }
+
     /**
      * Returns the ready messages of a range's partition and priority, or null if there are none.
      * Must be called on the queue's executor.
@@ -100,6 +129,16 @@ public final class WaitingMessages {
         return backlog == null || range.priority() > backlog.active().lines().top()
                 ? null
                 : backlog.active().lines().of(range.priority());
+    }
+
+    /**
+     * Keeps the queue from delivering until the result is closed, so that no consumer gets a
+     * message while it is being copied. Close the result once.
+     */
+    public Registration holdDeliveries() {
+        QueueState state = reader.state();
+        state.executor().execute(state::holdDeliveries);
+        return () -> state.executor().execute(state::releaseDeliveries);
     }
 
     /** Returns a cursor for each partition and priority that has messages. */

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One pass over a tenant's sessions that finds or deletes those that match a filter. Idle sessions
@@ -29,11 +30,22 @@ final class FilteredDeletion {
     private final String keyPrefix;
     private final SessionFilter filter;
     private final long nowMillis;
+    private final Predicate<StoredSession> condition;
     private final Queue<CompletableFuture<Boolean>> pending = new ArrayDeque<>();
     private long deleted;
 
+    /**
+     * Prepares a pass.
+     *
+     * @param condition a further condition, which is tested for the sessions that match the filter
+     */
     FilteredDeletion(
-            SessionRegistry registry, TenantId tenant, SessionFilter filter, long nowMillis) {
+            SessionRegistry registry,
+            TenantId tenant,
+            SessionFilter filter,
+            long nowMillis,
+            Predicate<StoredSession> condition) {
+        this.condition = condition;
         this.registry = registry;
         this.log = registry.log();
         this.keyPrefix = StateLog.key(tenant, "");
@@ -54,7 +66,7 @@ final class FilteredDeletion {
     }
 
     private boolean matches(@Nullable StoredSession stored) {
-        return filter.matchesState(stored, nowMillis);
+        return stored != null && filter.matchesState(stored, nowMillis) && condition.test(stored);
     }
 
     /** Deletes the matching sessions, and returns their number once that is durable. */

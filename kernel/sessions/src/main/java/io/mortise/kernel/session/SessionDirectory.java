@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -322,10 +323,23 @@ public final class SessionDirectory {
         registry.delete(StateLog.key(tenant, clientId)).toCompletableFuture().join();
     }
 
-    /** Visits the client ids of the sessions that match a filter, in no particular order. */
-    public void eachMatching(TenantId tenant, SessionFilter filter, Consumer<String> visitor) {
-        new FilteredDeletion(registry, tenant, filter, clock.wallMillis())
+    /**
+     * Visits the client ids of the sessions that match a filter, in no particular order, and
+     * returns the bounds of these sessions.
+     */
+    public SessionBounds eachMatching(
+            TenantId tenant, SessionFilter filter, Consumer<String> visitor) {
+        var bounds = new SessionBounds(clock.wallMillis(), ConcurrentHashMap.newKeySet());
+        Predicate<StoredSession> include =
+                stored -> {
+                    if (!bounds.coversByTime(stored)) {
+                        bounds.incarnations().add(stored.incarnation);
+                    }
+                    return true;
+                };
+        new FilteredDeletion(registry, tenant, filter, bounds.timeMillis(), include)
                 .eachMatch(key -> visitor.accept(StateLog.id(key)));
+        return bounds;
     }
 
     /**
@@ -333,7 +347,16 @@ public final class SessionDirectory {
      * Unless the filter includes connected sessions, one whose client returns meanwhile is kept.
      */
     public long deleteMatching(TenantId tenant, SessionFilter filter) {
-        return new FilteredDeletion(registry, tenant, filter, clock.wallMillis()).delete();
+        return new FilteredDeletion(registry, tenant, filter, clock.wallMillis(), _ -> true)
+                .delete();
+    }
+
+    /**
+     * Like {@link #deleteMatching}, but only the sessions that {@link #eachMatching} has visited.
+     */
+    public long deleteWithin(TenantId tenant, SessionFilter filter, SessionBounds bounds) {
+        return new FilteredDeletion(registry, tenant, filter, bounds.timeMillis(), bounds::covers)
+                .delete();
     }
 
     private SessionState state(

@@ -20,6 +20,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: removeJournalGroup
+      x-discards: unguarded
       tags: [broker]
       summary: Begin to drain and remove a journal group
       description: Needs `alter` on the cluster resource `broker`. The drain has ended when `GET` reports the state `removed`.

@@ -3,9 +3,12 @@
 package io.mortise.kernel.operations;
 
 import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -19,10 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Computes the new positions that a reset request asks for. Does not change the group. */
 final class GroupReset {
+    /** A topic's id, a partition, and the range of offsets that the group may skip in it. */
+    private static final Pattern BOUND =
+            Pattern.compile(
+                    "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}):(\\d{1,9}):(\\d{1,18}):(\\d{1,18})");
+
     private enum Target {
         EARLIEST,
         LATEST,
@@ -45,10 +56,7 @@ final class GroupReset {
     private final long offset;
     private final @Nullable String onlyTopic;
     private final int onlyPartition;
-    private final boolean preview;
-
-    /** The positions of the preview that the request confirms, or null. */
-    private final @Nullable List<AdminCall.Body> confirmed;
+    private final Guard guard;
 
     private GroupReset(AdminCall call, Topics topics, AdminCall.Body body) {
         this.call = call;
@@ -58,11 +66,7 @@ final class GroupReset {
         this.offset = argument(body, "offset", target == Target.OFFSET, "offset");
         this.onlyTopic = body.optional("topic");
         this.onlyPartition = body.integer("partition", -1);
-        this.preview = body.flag("preview");
-        this.confirmed =
-                body.has("positions")
-                        ? body.objects("positions", "topic", "partition", "from", "to", "lag")
-                        : null;
+        this.guard = Guard.of(body);
     }
 
     /**
@@ -71,8 +75,7 @@ final class GroupReset {
      */
     static GroupReset of(AdminCall call, Topics topics) {
         AdminCall.Body body =
-                call.body(
-                        "to", "timestamp", "offset", "topic", "partition", "positions", "preview");
+                call.body(Guard.members("to", "timestamp", "offset", "topic", "partition"));
         if (!body.has("to")) {
             throw AdminCall.invalid("'to' is missing: use earliest, latest, time or offset");
         }
@@ -95,7 +98,24 @@ final class GroupReset {
 
     /** Returns true if the request is a dry run. */
     boolean isPreview() {
-        return preview;
+        return guard.isPreview();
+    }
+
+    /** Returns the answer, in which the records that the group skips are the loss. */
+    Object answer(List<Move> moves) {
+        long skipped =
+                moves.stream()
+                        .mapToLong(it -> it.from == null ? 0 : Math.max(0, it.to - it.from))
+                        .sum();
+        List<String> bounds = isPreview() ? moves.stream().map(this::bound).toList() : List.of();
+        return guard.answer(Map.of("positions", moves), Loss.of(skipped, bounds));
+    }
+
+    private String bound(Move move) {
+        return existing(move.topic).id().uuid()
+                + (":" + move.partition)
+                + (":" + (move.from == null ? move.to : Math.min(move.from, move.to)))
+                + (":" + move.to);
     }
 
     /**
@@ -110,6 +130,7 @@ final class GroupReset {
                                 now.computeIfAbsent(it.topic(), _ -> new TreeMap<>())
                                         .put(it.partition(), it.offset()));
         List<Move> moves = new ArrayList<>();
+        List<String> confirmed = guard.bounds();
         if (confirmed != null) {
             confirmed.forEach(it -> moves.add(confirmedMove(it, now)));
         } else if (onlyTopic == null) {
@@ -137,18 +158,19 @@ final class GroupReset {
     }
 
     /** Refuses to skip records that the group had already passed at the time of the preview. */
-    private Move confirmedMove(AdminCall.Body shown, Map<String, Map<Integer, Long>> now) {
-        Topic topic = existing(shown.text("topic"));
-        int index = shown.integer("partition", -1);
-        long to = shown.number("to", -1);
-        if (index < 0 || to < 0) {
-            throw AdminCall.invalid("each of 'positions' needs 'partition' and 'to', 0 or more");
+    private Move confirmedMove(String bound, Map<String, Map<Integer, Long>> now) {
+        Matcher shown = Guard.parse(BOUND, bound);
+        Topic found = topics.find(new TopicId(UUID.fromString(shown.group(1))));
+        if (found == null || !found.tenant().equals(call.tenant())) {
+            throw Guard.outdated("a topic of the reset has been deleted");
         }
+        Topic topic = existing(found.name());
+        int index = Integer.parseInt(shown.group(2));
+        long to = Long.parseLong(shown.group(4));
         Long from = now.getOrDefault(topic.name(), Map.of()).get(index);
-        if (from != null && from < Math.min(to, shown.number("from", to))) {
-            throw new RefusedException(
-                    Reason.IN_USE,
-                    "the group's offset in %s-%d is now %d, so the reset would skip more than its preview; preview again"
+        if (from != null && from < Long.parseLong(shown.group(3))) {
+            throw Guard.outdated(
+                    "the group's offset in %s-%d is now %d, so the reset would skip more records"
                             .formatted(topic.name(), index, from));
         }
         return moveTo(partition(topic, index), from, to);

@@ -36,6 +36,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +52,9 @@ final class GroupRoutes {
     private final Topics topics;
     private final Load load;
     private final StuckGroups stuck;
+
+    /** Held from the check of a reset's bounds to its commit, so that no other reset intervenes. */
+    private final Lock resetLock = new ReentrantLock();
 
     private GroupRoutes(RunningProtocols protocols, Topics topics, Load load, StuckGroups stuck) {
         this.load = load;
@@ -231,6 +236,15 @@ final class GroupRoutes {
 
     private Object reset(AdminCall call) {
         GroupReset reset = GroupReset.of(call, topics);
+        resetLock.lock();
+        try {
+            return reset(call, reset);
+        } finally {
+            resetLock.unlock();
+        }
+    }
+
+    private Object reset(AdminCall call, GroupReset reset) {
         Found found = existing(call);
         List<GroupReset.Move> moves = reset.moves(found.group());
         if (!reset.isPreview()) {
@@ -239,7 +253,7 @@ final class GroupRoutes {
                     .toCompletableFuture()
                     .join();
         }
-        return Map.of("positions", moves);
+        return reset.answer(moves);
     }
 
     private static List<Position> positions(List<GroupReset.Move> moves) {
@@ -269,7 +283,7 @@ final class GroupRoutes {
                     .toCompletableFuture()
                     .join();
         }
-        return Map.of("positions", moves);
+        return start.answer(moves);
     }
 
     private Object deleteOffsets(AdminCall call) {

@@ -6,6 +6,7 @@ import io.mortise.kernel.admin.AdministeredQueue;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolQueues.Description;
 import io.mortise.spi.queue.QueueFilter;
@@ -17,12 +18,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the reasons why a move could lose or repeat messages, which only force accepts. */
+/**
+ * Finds the reasons why a move could lose or miss messages, which only force accepts.
+ *
+ * @param log the target's topic if it is a stream, or else null
+ */
 record MoveRisks(
         ProtocolQueues protocol,
         QueueRegistry queues,
         AdministeredQueue source,
-        AdministeredQueue target) {
+        AdministeredQueue target,
+        @Nullable Topic log) {
     private static final long FOREVER = Long.MAX_VALUE;
 
     /** Returns a risk for all messages, or null. Blocks. */
@@ -39,15 +45,23 @@ record MoveRisks(
         } else if (!to.options().keepsDead()
                 && lifetimeMillis(to.options(), FOREVER) < lifetimeInSourceMillis(FOREVER)) {
             return "messages expire in queue '" + name + "', which has no dead letter exchange";
+        } else if (log != null && keepsLess(log)) {
+            return "stream '"
+                    + name
+                    + "' deletes messages by its retention, even if they are unread";
         } else if (TargetRoom.counts(source.queue()).consumers() > 0) {
-            return ofConsumers();
+            return "the consumers of queue '%s' can take messages before they are moved"
+                    .formatted(source.description().name());
         }
         return null;
     }
 
-    String ofConsumers() {
-        return "the consumers of queue '%s' can receive messages that are also moved"
-                .formatted(source.description().name());
+    /** A stream drops its oldest messages at any limit, and has no dead letters. */
+    private boolean keepsLess(Topic stream) {
+        long maxAgeMillis = Long.parseLong(stream.config("retention.ms"));
+        return (maxAgeMillis >= 0 && maxAgeMillis < lifetimeInSourceMillis(FOREVER))
+                || Long.parseLong(stream.config("retention.bytes")) >= 0
+                || Long.parseLong(stream.config("retention.records")) >= 0;
     }
 
     /** Returns a risk for one borrowed message, or null. */

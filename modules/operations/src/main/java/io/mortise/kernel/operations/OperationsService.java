@@ -104,11 +104,12 @@ public final class OperationsService implements LoadService {
         DelayedRoutes.add(admin, topics, node.held().directory());
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);
-        TopologyRoutes.add(admin, protocols);
+        TopologyRoutes.add(
+                admin, protocols, new QueueLosses(topics, node.queues(), protocols, clock));
         ClientRoutes.add(admin, core.listeners(), sessions.directory(), measured.clients());
         SessionRoutes.add(admin, sessions.directory(), node.queues());
         GroupRoutes.add(admin, protocols, topics, measured, watching.groups());
-        QueueRemovalRoutes.add(admin, node.queues(), browser, protocols);
+        QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());
     }

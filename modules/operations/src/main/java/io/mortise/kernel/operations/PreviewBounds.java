@@ -40,7 +40,7 @@ final class PreviewBounds {
                                 first.ready() + next.ready()));
     }
 
-    List<String> texts() {
-        return ranges.values().stream().map(ReadyRange::text).toList();
+    List<ReadyRange> ranges() {
+        return List.copyOf(ranges.values());
     }
 }

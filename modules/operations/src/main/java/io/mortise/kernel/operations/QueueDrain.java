@@ -3,11 +3,14 @@
 
 package io.mortise.kernel.operations;
 
+import io.mortise.kernel.admin.AdministeredQueue;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.kernel.queue.WaitingMessages.Run;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.StoredMessage;
 
 import java.util.ArrayList;
@@ -21,7 +24,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Takes waiting messages out of a queue, the oldest first, to replay, move or discard them. A
  * message is removed only after its copy is durable, so a crash may duplicate messages in flight
- * but loses none. Skipped messages stay in the queue unchanged. Blocks.
+ * but loses none. The queue delivers nothing from the selection of a batch to its removal, so no
+ * consumer gets a message that is also copied. Skipped messages stay in the queue unchanged.
+ * Blocks.
  */
 final class QueueDrain {
     private static final int MAX_UNDER_WAY = 500;
@@ -64,6 +69,7 @@ final class QueueDrain {
 
     private final MessageBrowser browser;
     private final WaitingMessages waiting;
+    private final QueueSelection selection;
     private final boolean preview;
     private final List<Sent> underWay = new ArrayList<>();
     private final Map<String, Long> reasons = new LinkedHashMap<>();
@@ -72,43 +78,33 @@ final class QueueDrain {
     private long duplicated;
     private long skipped;
 
-    /**
-     * Covers only the given messages, so one that comes back meanwhile is not taken twice.
-     *
-     * @param preview true to count the messages without removing them
-     */
-    QueueDrain(WaitingMessages waiting, MessageBrowser browser, boolean preview) {
+    /** Covers only the present messages, so one that comes back meanwhile is not taken twice. */
+    QueueDrain(QueueSelection selection, AdministeredQueue source, MessageBrowser browser) {
         this.browser = browser;
-        this.waiting = waiting;
-        this.preview = preview;
+        this.selection = selection;
+        this.waiting = selection.messagesOf(source);
+        this.preview = selection.guard().isPreview();
     }
 
     /**
-     * Removes up to {@code limit} messages that were published before a time.
+     * Removes the selected messages, or counts them for a preview, and returns the answer.
      *
-     * @param member the name under which the result counts them
+     * @param member the name under which the answer counts them
      */
-    Map<String, Object> run(String member, long limit, long beforeMillis, Disposal disposal) {
+    Object run(String member, Disposal disposal) {
         var scan = QueueScan.oldestFirst(waiting, browser);
         var bounds = new PreviewBounds();
-        while (removed < limit && !disposal.hasEnded()) {
-            List<Run> runs = scan.next((int) Math.min(MAX_UNDER_WAY, limit - removed));
-            if (runs.isEmpty()) {
-                break;
+        boolean more = true;
+        while (more && removed < selection.limit() && !disposal.hasEnded()) {
+            try (Registration _ = preview ? () -> {} : waiting.holdDeliveries()) {
+                List<Run> runs =
+                        scan.next((int) Math.min(MAX_UNDER_WAY, selection.limit() - removed));
+                runs.forEach(bounds::add);
+                more = !runs.isEmpty();
+                if (more) {
+                    take(runs, disposal);
+                }
             }
-            for (Run run : runs) {
-                bounds.add(run);
-                browser.pick(
-                        run.partition(),
-                        run.offsets(),
-                        (message, stored) -> {
-                            if (message.timestampMillis() < beforeMillis) {
-                                send(run, stored, disposal);
-                            }
-                            return true;
-                        });
-            }
-            settle(disposal);
         }
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put(member, removed);
@@ -117,10 +113,28 @@ final class QueueDrain {
         if (duplicated > 0) {
             answer.put("duplicated", duplicated);
         }
-        if (preview) {
-            answer.put("bounds", bounds.texts());
+        List<String> shown =
+                preview
+                        ? selection.bounds(
+                                waiting.withUnready(bounds.ranges()).toCompletableFuture().join())
+                        : List.of();
+        Loss loss = Loss.of(disposal.copies() ? 0 : removed, shown);
+        return selection.guard().answer(answer, loss);
+    }
+
+    private void take(List<Run> runs, Disposal disposal) {
+        for (Run run : runs) {
+            browser.pick(
+                    run.partition(),
+                    run.offsets(),
+                    (message, stored) -> {
+                        if (message.timestampMillis() < selection.beforeMillis()) {
+                            send(run, stored, disposal);
+                        }
+                        return true;
+                    });
         }
-        return answer;
+        settle(disposal);
     }
 
     private void send(Run run, StoredMessage message, Disposal disposal) {

@@ -8,15 +8,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.AdministeredQueue;
+import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.queue.ReadyRange;
-import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.security.Operation;
 
@@ -37,6 +40,7 @@ import java.util.stream.Stream;
 final class QueueRemovalRoutes {
     private static final int TARGET_LOCKS = 64;
 
+    private final Topics topics;
     private final QueueRegistry queues;
     private final MessageBrowser browser;
     private final RunningProtocols protocols;
@@ -48,49 +52,12 @@ final class QueueRemovalRoutes {
     private final List<ReentrantLock> targetLocks =
             Stream.generate(() -> new ReentrantLock(true)).limit(TARGET_LOCKS).toList();
 
-    /**
-     * The part of a queue that a request selects.
-     *
-     * @param bounds the ranges of the preview that the request confirms, or null
-     */
-    private record Selection(
-            long limit, long beforeMillis, @Nullable List<ReadyRange> bounds, boolean preview) {
-        static Selection of(AdminCall.Body body) {
-            long limit = body.number("limit", Long.MAX_VALUE);
-            if (limit < 1) {
-                throw AdminCall.invalid("'limit' must be 1 or more; omit it to take all messages");
-            }
-            return new Selection(
-                    limit,
-                    body.number("before", Long.MAX_VALUE),
-                    body.has("bounds") ? parseBounds(body) : null,
-                    body.flag("preview"));
-        }
-
-        private static List<ReadyRange> parseBounds(AdminCall.Body body) {
-            List<ReadyRange> bounds = body.texts("bounds").stream().map(ReadyRange::parse).toList();
-            long lines =
-                    bounds.stream()
-                            .map(it -> List.of(it.partition(), it.priority()))
-                            .distinct()
-                            .count();
-            if (body.flag("preview") || lines < bounds.size()) {
-                throw AdminCall.invalid(
-                        "'bounds' must be those of one preview, and only confirm it");
-            }
-            return bounds;
-        }
-
-        /** Blocks. */
-        WaitingMessages messagesOf(AdministeredQueue source) {
-            return bounds == null
-                    ? source.waiting()
-                    : source.queue().waiting(bounds, Runnable::run).toCompletableFuture().join();
-        }
-    }
-
     private QueueRemovalRoutes(
-            QueueRegistry queues, MessageBrowser browser, RunningProtocols protocols) {
+            Topics topics,
+            QueueRegistry queues,
+            MessageBrowser browser,
+            RunningProtocols protocols) {
+        this.topics = topics;
         this.queues = queues;
         this.browser = browser;
         this.protocols = protocols;
@@ -98,10 +65,11 @@ final class QueueRemovalRoutes {
 
     static void add(
             AdminRouter router,
+            Topics topics,
             QueueRegistry queues,
             MessageBrowser browser,
             RunningProtocols protocols) {
-        var routes = new QueueRemovalRoutes(queues, browser, protocols);
+        var routes = new QueueRemovalRoutes(topics, queues, browser, protocols);
         Right right = Right.CHECKED_BY_HANDLER;
         router.route("POST", "/queues/{name}/replay", right, routes::replay);
         router.route("POST", "/queues/{name}/move", right, routes::move);
@@ -118,27 +86,35 @@ final class QueueRemovalRoutes {
         if (source.isShared()) {
             throw AdminCall.invalid("a shared subscription has no dead letters to replay");
         }
-        Selection selection = Selection.of(call.optionalBody("limit"));
+        QueueSelection selection = QueueSelection.of(call.optionalBody(Guard.members("limit")));
         ProtocolQueues protocol = protocolOf(source, "replay dead letters");
         try (TargetRoom room = targetRoom(call, selection)) {
             return drain(
                     source,
                     "replayed",
                     selection,
-                    new QueueReplay(call, source, protocol, queues, room));
+                    new QueueReplay(
+                            call,
+                            source,
+                            protocol,
+                            name ->
+                                    AdministeredQueue.withClientsName(
+                                            call.tenant(), name, queues, protocols),
+                            room,
+                            selection.guard().isPreview()));
         }
     }
 
-    private TargetRoom targetRoom(AdminCall call, Selection selection) {
+    private TargetRoom targetRoom(AdminCall call, QueueSelection selection) {
         int index = Math.floorMod(call.tenant().hashCode(), TARGET_LOCKS);
-        return new TargetRoom(targetLocks.get(index), selection.preview());
+        return new TargetRoom(targetLocks.get(index), selection.guard().isPreview());
     }
 
     private Object move(AdminCall call) {
         AdministeredQueue source = source(call);
         call.query();
-        AdminCall.Body body = call.body("to", "limit", "before", "bounds", "preview", "force");
-        Selection selection = Selection.of(body);
+        AdminCall.Body body = call.body(Guard.members("to", "limit", "before", "force"));
+        QueueSelection selection = QueueSelection.of(body);
         if (source.isShared()) {
             throw AdminCall.invalid("the messages of a shared subscription cannot be moved");
         }
@@ -149,8 +125,12 @@ final class QueueRemovalRoutes {
             throw AdminCall.invalid("'to' must name another queue of the same protocol");
         }
         requireNoStream(call, source);
+        String stream = protocols.topicOfQueue(call.tenant(), target.queue().spec().name());
+        Topic log = stream == null ? null : topics.find(call.tenant(), stream);
         MoveRisks risks =
-                body.flag("force") ? null : new MoveRisks(protocol, queues, source, target);
+                selection.guard().isForced()
+                        ? null
+                        : new MoveRisks(protocol, queues, source, target, log);
         try (TargetRoom room = targetRoom(call, selection)) {
             return drain(
                     source,
@@ -162,7 +142,7 @@ final class QueueRemovalRoutes {
                             QueuePreview.readable(call, source),
                             room,
                             risks,
-                            selection.preview()));
+                            selection.guard().isPreview()));
         }
     }
 
@@ -175,7 +155,7 @@ final class QueueRemovalRoutes {
     private Object discard(AdminCall call) {
         AdministeredQueue source = purgeable(call);
         call.query();
-        AdminCall.Body body = call.body("limit", "before", "bounds", "preview");
+        AdminCall.Body body = call.body(Guard.members("limit", "before"));
         if (!body.has("limit")
                 && !body.has("before")
                 && !body.has("bounds")
@@ -183,22 +163,47 @@ final class QueueRemovalRoutes {
             throw AdminCall.invalid("give 'limit' or 'before', or purge the whole queue");
         }
         requireNoStream(call, source);
-        return drain(source, "discarded", Selection.of(body), _ -> completedFuture(null));
+        QueueSelection selection = QueueSelection.of(body);
+        if (selection.guard().isPreview() && selection.isUnconditional()) {
+            Loss all = allReady(source.queue(), selection);
+            return selection
+                    .guard()
+                    .answer(
+                            Map.of(
+                                    "discarded",
+                                    all.count(),
+                                    "skipped",
+                                    0,
+                                    "skippedBecause",
+                                    Map.of()),
+                            all);
+        }
+        return drain(source, "discarded", selection, _ -> completedFuture(null));
+    }
+
+    private static Loss allReady(NamedQueue queue, QueueSelection selection) {
+        List<ReadyRange> ranges = queue.readyRanges(Runnable::run).toCompletableFuture().join();
+        return Loss.of(
+                ranges.stream().mapToLong(ReadyRange::ready).sum(), selection.bounds(ranges));
     }
 
     private Object purge(AdminCall call) {
         NamedQueue queue = purgeable(call).queue();
-        Selection selection = Selection.of(call.optionalBody("bounds", "preview"));
-        if (selection.preview()) {
-            List<ReadyRange> ranges = queue.readyRanges(Runnable::run).toCompletableFuture().join();
-            return Map.of(
-                    "purged", ranges.stream().mapToLong(ReadyRange::ready).sum(),
-                    "bounds", ranges.stream().map(ReadyRange::text).toList());
+        QueueSelection selection = QueueSelection.of(call.optionalBody(Guard.members()));
+        if (!selection.isUnconditional()) {
+            throw AdminCall.invalid("these 'bounds' confirm a discard with 'before', not a purge");
         }
-        List<ReadyRange> bounds = selection.bounds();
+        Loss loss =
+                selection.guard().isPreview()
+                        ? allReady(queue, selection)
+                        : purge(queue, selection.ranges());
+        return selection.guard().answer(Map.of("purged", loss.count()), loss);
+    }
+
+    private static Loss purge(NamedQueue queue, @Nullable List<ReadyRange> ranges) {
         CompletionStage<Long> purged =
-                bounds == null ? queue.purge(Runnable::run) : queue.purge(bounds, Runnable::run);
-        return Map.of("purged", purged.toCompletableFuture().join());
+                ranges == null ? queue.purge(Runnable::run) : queue.purge(ranges, Runnable::run);
+        return Loss.of(purged.toCompletableFuture().join(), List.of());
     }
 
     private AdministeredQueue purgeable(AdminCall call) {
@@ -212,7 +217,7 @@ final class QueueRemovalRoutes {
     private Object drain(
             AdministeredQueue source,
             String member,
-            Selection selection,
+            QueueSelection selection,
             QueueDrain.Disposal disposal) {
         if (!draining.add(source.queue())) {
             throw new RefusedException(
@@ -222,8 +227,7 @@ final class QueueRemovalRoutes {
                             + "' are being replayed already, or moved or discarded");
         }
         try {
-            return new QueueDrain(selection.messagesOf(source), browser, selection.preview())
-                    .run(member, selection.limit(), selection.beforeMillis(), disposal);
+            return new QueueDrain(selection, source, browser).run(member, disposal);
         } finally {
             draining.remove(source.queue());
         }

@@ -5,18 +5,20 @@ package io.mortise.kernel.operations;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdministeredQueue;
 import io.mortise.kernel.queue.NamedQueue;
-import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolQueues.Death;
-import io.mortise.spi.protocol.ProtocolQueues.Description;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Copies dead letters to the queues in which they died, while these have room. Used by one thread.
@@ -25,8 +27,9 @@ final class QueueReplay implements QueueDrain.Disposal {
     private final AdminCall call;
     private final AdministeredQueue source;
     private final ProtocolQueues protocol;
-    private final QueueRegistry queues;
+    private final Function<String, @Nullable NamedQueue> queues;
     private final TargetRoom room;
+    private final boolean preview;
 
     /** The queues by the names that the protocol's clients use. */
     private final Map<String, Optional<NamedQueue>> targets = new HashMap<>();
@@ -35,8 +38,10 @@ final class QueueReplay implements QueueDrain.Disposal {
             AdminCall call,
             AdministeredQueue source,
             ProtocolQueues protocol,
-            QueueRegistry queues,
-            TargetRoom room) {
+            Function<String, @Nullable NamedQueue> queues,
+            TargetRoom room,
+            boolean preview) {
+        this.preview = preview;
         this.call = call;
         this.source = source;
         this.protocol = protocol;
@@ -54,29 +59,18 @@ final class QueueReplay implements QueueDrain.Disposal {
         if (!call.allows(Operation.WRITE, ResourceType.QUEUE, name)) {
             return QueueDrain.skipped("the caller may not write to queue '" + name + "'");
         }
-        NamedQueue target = targets.computeIfAbsent(name, this::find).orElse(null);
+        NamedQueue target =
+                targets.computeIfAbsent(name, _ -> Optional.ofNullable(queues.apply(name)))
+                        .orElse(null);
         if (target == null) {
             return QueueDrain.skipped("queue '" + name + "' does not exist any more");
         }
-        return room.reserve(target, message)
-                ? protocol.replay(call.tenant(), message)
-                : QueueDrain.skipped("queue '" + name + "' is full");
-    }
-
-    /** A protocol escapes the few names that the broker reserves. */
-    private Optional<NamedQueue> find(String name) {
-        return Optional.ofNullable(queues.find(call.tenant(), name))
-                .filter(it -> isNamed(it, name))
-                .or(
-                        () ->
-                                AdministeredQueue.all(queues, call.tenant()).stream()
-                                        .filter(it -> isNamed(it, name))
-                                        .findAny());
-    }
-
-    private boolean isNamed(NamedQueue queue, String name) {
-        Description description = protocol.describeQueue(call.tenant(), queue.spec().name());
-        return description != null && description.name().equals(name);
+        if (!room.reserve(target, message)) {
+            return QueueDrain.skipped("queue '" + name + "' is full");
+        }
+        return preview
+                ? CompletableFuture.completedFuture(null)
+                : protocol.replay(call.tenant(), message);
     }
 
     @Override

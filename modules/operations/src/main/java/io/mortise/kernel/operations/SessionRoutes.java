@@ -5,11 +5,14 @@ package io.mortise.kernel.operations;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.AdministeredQueue;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.JsonBytes;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.session.SessionBounds;
 import io.mortise.kernel.session.SessionContents;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.session.SessionDirectory;
@@ -29,17 +32,21 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** {@code /sessions}: persistent sessions and their pending messages. */
 final class SessionRoutes {
     private static final long FOR_EVER = 0xFFFF_FFFFL;
     private static final int MAX_IN_FLIGHT_SHOWN = 1_000;
+    private static final Pattern BOUND = Pattern.compile("[0-9a-f]{16}");
     private static final int MAX_EXAMPLES = 20;
     private static final int MAX_PATTERN_LENGTH = 256;
 
@@ -146,29 +153,57 @@ final class SessionRoutes {
         call.query();
         AdminCall.Body body =
                 call.body(
-                        "prefix",
-                        "pattern",
-                        "user",
-                        "disconnectedSeconds",
-                        "includeConnected",
-                        "dryRun");
-        if (!body.flag("dryRun")) {
+                        Guard.members(
+                                "prefix",
+                                "pattern",
+                                "user",
+                                "disconnectedSeconds",
+                                "includeConnected",
+                                "dryRun"));
+        Guard guard = Guard.of(body, body.flag("preview") || body.flag("dryRun"));
+        if (!guard.isPreview()) {
             Right.toEndClients().check(call);
-            return Map.of("sessions", sessions.deleteMatching(call.tenant(), filter(body)));
+            List<String> bounds = guard.bounds();
+            long deleted =
+                    bounds == null
+                            ? sessions.deleteMatching(call.tenant(), filter(body))
+                            : sessions.deleteWithin(call.tenant(), filter(body), parse(bounds));
+            return guard.answer(Map.of("sessions", deleted), Loss.of(deleted, List.of()));
         }
         Right.toDescribeTenant().check(call);
         var count = new LongAdder();
         var examples = new TreeSet<String>();
-        sessions.eachMatching(
-                call.tenant(),
-                filter(body),
-                id -> {
-                    count.increment();
-                    if (examples.add(id) && examples.size() > MAX_EXAMPLES) {
-                        examples.pollLast();
-                    }
-                });
-        return Map.of("sessions", count.sum(), "examples", examples);
+        SessionBounds bounds =
+                sessions.eachMatching(
+                        call.tenant(),
+                        filter(body),
+                        id -> {
+                            count.increment();
+                            if (examples.add(id) && examples.size() > MAX_EXAMPLES) {
+                                examples.pollLast();
+                            }
+                        });
+        return guard.answer(
+                Map.of("sessions", count.sum(), "examples", examples),
+                Loss.of(count.sum(), texts(bounds)));
+    }
+
+    /** Returns the time and then the incarnations, all in hexadecimal. */
+    private static List<String> texts(SessionBounds bounds) {
+        return Stream.concat(Stream.of(bounds.timeMillis()), bounds.incarnations().stream())
+                .map(HexFormat.of()::toHexDigits)
+                .toList();
+    }
+
+    private static SessionBounds parse(List<String> texts) {
+        List<Long> numbers =
+                texts.stream()
+                        .map(it -> HexFormat.fromHexDigitsToLong(Guard.parse(BOUND, it).group()))
+                        .toList();
+        return numbers.isEmpty()
+                ? new SessionBounds(0, Set.of())
+                : new SessionBounds(
+                        numbers.getFirst(), Set.copyOf(numbers.subList(1, numbers.size())));
     }
 
     private static SessionFilter filter(AdminCall.Body body) {

@@ -5,6 +5,8 @@ package io.mortise.kernel.operations;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminJson;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
@@ -26,6 +28,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
@@ -35,18 +39,26 @@ import java.util.stream.Stream;
  */
 final class TopologyRoutes {
     private static final int MAX_VALIDATED = 1_000;
+    private static final int POLICY_LOCKS = 64;
     private static final String PLANNED_EXCHANGES = "plannedExchanges";
     private static final String PLANNED_QUEUES = "plannedQueues";
 
     private final RunningProtocols protocols;
 
-    private TopologyRoutes(RunningProtocols protocols) {
+    private final QueueLosses losses;
+
+    /** Held from the check of a policy's change to its commit, by the hash of the tenant. */
+    private final List<ReentrantLock> policyLocks =
+            Stream.generate(ReentrantLock::new).limit(POLICY_LOCKS).toList();
+
+    private TopologyRoutes(RunningProtocols protocols, QueueLosses losses) {
+        this.losses = losses;
         this.protocols = protocols;
     }
 
     /** Adds the routes. */
-    static void add(AdminRouter router, RunningProtocols protocols) {
-        var routes = new TopologyRoutes(protocols);
+    static void add(AdminRouter router, RunningProtocols protocols, QueueLosses losses) {
+        var routes = new TopologyRoutes(protocols, losses);
         Right right = Right.CHECKED_BY_HANDLER;
         router.route("GET", "/topology/{kind}", right, routes::list);
         router.route("PUT", "/topology/{kind}", right, routes::put);
@@ -70,7 +82,7 @@ final class TopologyRoutes {
         TopologyKind kind = TopologyKind.of(call);
         Page<TopologyObject> page = Page.of(call.query("limit", "after"));
         ProtocolTopology topology = topology();
-        if (kind == TopologyKind.POLICIES || kind == TopologyKind.OPERATOR_POLICIES) {
+        if (isPolicy(kind)) {
             Right.toDescribeTenant().check(call);
         } else {
             call.principal(); // A caller that may not enter the tenant would get an empty list.
@@ -142,27 +154,60 @@ final class TopologyRoutes {
         return new Actor(call.principal(), call.rights().host());
     }
 
+    private static boolean isPolicy(TopologyKind kind) {
+        return kind == TopologyKind.POLICIES || kind == TopologyKind.OPERATOR_POLICIES;
+    }
+
+    private static AdminCall.Body body(AdminCall call, TopologyKind kind, boolean guarded) {
+        return call.body(guarded ? Guard.members(kind.members("force")) : kind.members());
+    }
+
     private Object put(AdminCall call) {
         TopologyKind kind = TopologyKind.of(call);
-        TopologyObject object = kind.read(call.body(kind.members()));
+        AdminCall.Body body = body(call, kind, isPolicy(kind));
+        TopologyObject object = kind.read(body);
         requireChange(call, object);
-        return Map.of("changed", topology().put(actor(call), object));
+        return object instanceof PolicyObject policy
+                ? change(actor(call), policy, false, Guard.of(body))
+                : Map.of("changed", topology().put(actor(call), object));
     }
 
     private Object delete(AdminCall call) {
         TopologyKind kind = TopologyKind.of(call);
-        TopologyObject object = kind.readIdentity(call.body(kind.members()));
+        AdminCall.Body body = body(call, kind, isPolicy(kind) || kind == TopologyKind.QUEUES);
+        TopologyObject object = kind.readIdentity(body);
         requireChange(call, object);
-        AdminCall.Query query = call.query("ifEmpty", "ifUnused");
+        boolean ifUnused = call.query("ifUnused").flag("ifUnused");
         var actor = new Actor(call.principal(), call.rights().host());
-        if (query.flag("ifEmpty") && object instanceof QueueObject queue) {
-            return Map.of(
-                    "changed",
-                    topology().deleteIfDrained(actor, queue.name(), query.flag("ifUnused")));
-        } else if (query.flag("ifEmpty") || query.flag("ifUnused")) {
-            throw AdminCall.invalid("'ifEmpty' applies only to queues, and 'ifUnused' needs it");
+        if (object instanceof QueueObject queue) {
+            return losses.delete(topology(), actor, queue.name(), ifUnused, Guard.of(body));
+        } else if (ifUnused) {
+            throw AdminCall.invalid("'ifUnused' applies only to queues");
         }
-        return Map.of("changed", topology().delete(actor, object));
+        return object instanceof PolicyObject policy
+                ? change(actor, policy, true, Guard.of(body))
+                : Map.of("changed", topology().delete(actor, object));
+    }
+
+    private Object change(Actor actor, PolicyObject policy, boolean deletes, Guard guard) {
+        ProtocolTopology topology = topology();
+        Lock lock =
+                policyLocks.get(Math.floorMod(actor.principal().tenant().hashCode(), POLICY_LOCKS));
+        lock.lock();
+        try {
+            Loss loss =
+                    losses.ofPolicy(
+                            actor.principal().tenant(),
+                            topology.tightenings(actor, policy, deletes));
+            boolean changed = false;
+            if (!guard.isPreview()) {
+                guard.admitSideEffect(loss);
+                changed = deletes ? topology.delete(actor, policy) : topology.put(actor, policy);
+            }
+            return guard.answer(Map.of("changed", changed), loss);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Object validate(AdminCall call) {

@@ -131,6 +131,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: publishMessages
+      x-discards: never
       tags: [messages]
       summary: Publish one or more messages
       description: Responds when all messages are as durable as their topics require. Needs `write` on the topic. A message without a `traceparent` header inherits the request's `traceparent`, `tracestate` and `baggage`.
@@ -185,6 +186,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteRetained
+      x-discards: unguarded
       tags: [messages]
       summary: Delete the retained messages that match a filter
       description: Deletes the messages whose MQTT topic the caller may write to. Subscribers are not notified.
@@ -281,6 +283,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: cancelDelayedMessages
+      x-discards: unguarded
       tags: [messages]
       summary: Discard all delayed messages of a topic
       description: Needs `delete` on the topic.
@@ -302,6 +305,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/id'}]
     delete:
       operationId: cancelDelayedMessage
+      x-discards: unguarded
       tags: [messages]
       summary: Discard one delayed message
       description: Needs `delete` on the topic.
@@ -378,6 +382,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: closeClient
+      x-discards: unguarded
       tags: [clients]
       summary: Close a connection
       description: 'Has the same effect as a connection failure: the will is published, the session is kept, and unacknowledged messages are requeued. Needs `delete` on the cluster resource `clients`.'
@@ -430,6 +435,7 @@ paths:
   /sessions/delete:
     post:
       operationId: deleteSessions
+      x-discards: guarded
       tags: [clients]
       summary: Delete or count the sessions that match a filter
       description: A session must meet all conditions, and at least one is required. Pending wills are published. Needs `delete` on the cluster resource `clients`; a dry run needs `describe` on the cluster resource `broker` instead.
@@ -446,7 +452,9 @@ paths:
                 user: {type: string, description: The user who connected last}
                 disconnectedSeconds: {type: integer, minimum: 0, description: The minimum time since the last connection ended}
                 includeConnected: {type: boolean, default: false, description: 'Also selects sessions whose client is connected, and closes these clients'}
-                dryRun: {type: boolean, default: false, description: Counts the sessions and deletes nothing}
+                dryRun: {type: boolean, default: false, description: The same as `preview`}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -459,6 +467,7 @@ paths:
                 properties:
                   sessions: {type: integer, format: int64, description: 'The number of sessions that were deleted, or that match in a dry run'}
                   examples: {type: array, items: {type: string}, description: The first 20 client ids of a dry run}
+                  loss: {$ref: '#/components/schemas/Loss'}
         default: {$ref: '#/components/responses/Refused'}
 
   /sessions/{name}:
@@ -500,6 +509,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteSession
+      x-discards: unguarded
       tags: [clients]
       summary: Delete a session
       description: Disconnects the session's client and publishes a pending will. Needs `delete` on the cluster resource `clients`.
@@ -614,6 +624,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteGroup
+      x-discards: unguarded
       tags: [groups]
       summary: Delete a consumer group
       description: Refused with 409 while the group has members. Needs `delete` on the group.
@@ -637,6 +648,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: resetGroup
+      x-discards: guarded
       tags: [groups]
       summary: Reset a consumer group's offsets
       description: Refused with 409 while the group has members, unless the request is a preview. A target outside the log is clamped to the log's start or end. Needs `read` on the group and the topics.
@@ -650,6 +662,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: createGroup
+      x-discards: never
       tags: [groups]
       summary: Create a consumer group at a position
       description: The body must name a `topic`. The protocol is `kafka` by default. Refused with 409 if the group exists. Needs `read` on the group and the topic.
@@ -663,6 +676,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: deleteGroupOffsets
+      x-discards: unguarded
       tags: [groups]
       summary: Delete a consumer group's offsets in one topic
       description: Refused with 409 while the group reads the topic, or for RocketMQ while it has members. Needs `delete` on the group and `read` on the topic.
@@ -819,6 +833,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: replayQueue
+      x-discards: guarded
       tags: [queues]
       summary: Move a queue's dead letters back to their original queues
       description: A dead letter is removed once its copy is durable, and stays if its queue is full. Needs `read` on this queue and `write` on the original queues.
@@ -828,7 +843,10 @@ paths:
           application/json:
             schema:
               type: object
-              properties: {limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Maximum number of messages to replay. If omitted, all are replayed'}}
+              properties:
+                limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Maximum number of messages to replay. If omitted, all are replayed'}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -840,7 +858,8 @@ paths:
                 required: [replayed, skipped, skippedBecause]
                 properties:
                   replayed: {type: integer, format: int64}
-                  duplicated: {type: integer, format: int64, description: 'The copied messages that were delivered or removed here meanwhile. Absent if there are none'}
+                  loss: {$ref: '#/components/schemas/Loss'}
+                  duplicated: {type: integer, format: int64, description: 'The copied messages that expired or were purged here meanwhile. Absent if there are none'}
                   skipped: {type: integer, format: int64, description: The number of messages left in the queue}
                   skippedBecause:
                     type: object
@@ -852,6 +871,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: moveQueueMessages
+      x-discards: guarded
       tags: [queues]
       summary: Move ready messages to another AMQP queue
       description: A message is removed once its copy is durable. The move ends when the other queue is full. Needs `read` on this queue and `write` on the other.
@@ -865,11 +885,11 @@ paths:
               required: [to]
               properties:
                 to: {type: string, description: The name of the other queue}
-                force: {type: boolean, description: 'Also if this queue has consumers, or the other one is not durable, expires, has a selector or lets messages expire'}
+                force: {type: boolean, description: 'Also if this queue has consumers, or the other one is not durable, expires, has a selector, lets messages expire or is a stream with a retention'}
                 limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, the oldest first'}
                 before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
-                preview: {type: boolean, description: Count the messages without changing anything}
-                bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -881,8 +901,8 @@ paths:
                 required: [moved, skipped, skippedBecause]
                 properties:
                   moved: {type: integer, format: int64}
-                  duplicated: {type: integer, format: int64, description: 'The copied messages that were delivered or removed here meanwhile. Absent if there are none'}
-                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                  duplicated: {type: integer, format: int64, description: 'The copied messages that expired or were purged here meanwhile. Absent if there are none'}
+                  loss: {$ref: '#/components/schemas/Loss'}
                   skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
                   skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
@@ -891,6 +911,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: discardQueueMessages
+      x-discards: guarded
       tags: [queues]
       summary: Discard some of the ready messages
       description: Needs `limit`, `before` or `bounds` unless it is a preview, and the rights of a purge.
@@ -904,8 +925,8 @@ paths:
               properties:
                 limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Only so many, the oldest first'}
                 before: {type: [integer, 'null'], format: int64, description: 'Only those published before this time, in milliseconds since the Unix epoch'}
-                preview: {type: boolean, description: Count the messages without changing anything}
-                bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -917,7 +938,7 @@ paths:
                 required: [discarded, skipped, skippedBecause]
                 properties:
                   discarded: {type: integer, format: int64}
-                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                  loss: {$ref: '#/components/schemas/Loss'}
                   skipped: {type: integer, format: int64, description: The selected messages that stay in the queue}
                   skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
@@ -926,6 +947,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: purgeQueue
+      x-discards: guarded
       tags: [queues]
       summary: Discard the ready messages
       description: Needs `read` on the queue; for a shared subscription also `delete` on the cluster resource `clients`.
@@ -936,8 +958,8 @@ paths:
             schema:
               type: object
               properties:
-                preview: {type: boolean, description: Count the messages without changing anything}
-                bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -949,7 +971,7 @@ paths:
                 required: [purged]
                 properties:
                   purged: {type: integer, format: int64}
-                  bounds: {$ref: '#/components/schemas/PreviewBounds'}
+                  loss: {$ref: '#/components/schemas/Loss'}
         default: {$ref: '#/components/responses/Refused'}
 
   /exchanges:
@@ -980,6 +1002,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: publishToExchange
+      x-discards: never
       tags: [queues]
       summary: Publish a persistent message to an AMQP exchange
       description: Requires `value` or `valueBase64`. Needs `write` on the exchange, and the other rights of an AMQP publisher.
@@ -1083,10 +1106,12 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     put:
       operationId: putTopologyObject
+      x-discards: guarded
       tags: [queues]
       summary: Create a durable exchange, queue or binding, or store a policy
       description: >-
-        Answers 409 if an exchange or a queue exists with other properties. Needs the rights of an AMQP client in the tenant. A policy needs
+        Answers 409 if an exchange or a queue exists with other properties, or if a policy would discard messages at once and is neither confirmed nor forced.
+        Needs the rights of an AMQP client in the tenant. A policy needs
         `describe` on the cluster resource `broker` and `alter_configs` on `management`; an operator policy, `alter` on `broker` in the tenant `default`.
       requestBody:
         required: true
@@ -1099,12 +1124,12 @@ paths:
     parameters: [{$ref: '#/components/parameters/topologyKind'}, {$ref: '#/components/parameters/tenant'}]
     post:
       operationId: deleteTopologyObject
+      x-discards: guarded
       tags: [queues]
       summary: Delete an object with its messages and bindings
       description: A binding is identified by all its members, and any other object by `name`. Needs the same rights as creating it.
       parameters:
-        - {name: ifEmpty, in: query, schema: {type: boolean}, description: 'For a queue: refuse with 409 if it has ready, unacknowledged, delayed or dead messages. The check and the deletion are one step'}
-        - {name: ifUnused, in: query, schema: {type: boolean}, description: 'With `ifEmpty`: also refuse if the queue has consumers'}
+        - {name: ifUnused, in: query, schema: {type: boolean}, description: 'For a queue: refuse with 409 if it has consumers'}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/TopologyObject'}}}
@@ -1116,6 +1141,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/topologyKind'}, {$ref: '#/components/parameters/tenant'}]
     post:
       operationId: validateTopology
+      x-discards: never
       tags: [queues]
       summary: Check that objects exist as given, or can be stored
       description: Changes nothing. Needs the rights for the change, or `describe` if there is none.
@@ -1173,6 +1199,7 @@ paths:
   /profile:
     post:
       operationId: recordProfile
+      x-discards: never
       tags: [broker]
       summary: Take a flight recording of this node and respond when it ends
       description: Needs `alter` on the cluster resource `broker`. It is never relayed, and only a single or active node accepts a login session.
@@ -1207,6 +1234,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: stopProfile
+      x-discards: never
       tags: [broker]
       summary: End this node's recording early
       description: Needs `alter` on the cluster resource `broker`. The request that started the recording gets the result.
@@ -1230,7 +1258,9 @@ components:
           schema:
             type: object
             required: [changed]
-            properties: {changed: {type: boolean, description: 'False if the object existed as given or, for a deletion, did not exist'}}
+            properties:
+              changed: {type: boolean, description: 'False if the object existed as given or, for a deletion, did not exist'}
+              loss: {$ref: '#/components/schemas/Loss'}
   schemas:
     ProfileView:
       type: object
@@ -1329,12 +1359,6 @@ components:
         behind: {type: integer, format: int64, description: The number of messages waiting for the session}
         behindExact: {type: boolean, description: False if `behind` is a lower bound}
         sharedBacklog: {type: integer, format: int64, description: The number of messages waiting for any member of the session's shared subscriptions}
-    PreviewBounds:
-      type: array
-      items: {type: string}
-      description: >-
-        Identifies the messages that a preview has covered. A request that repeats the preview's members with these bounds takes no other
-        message, even if it is late or sent twice. It is refused with 409 if more messages are ready within the bounds than the preview counted.
     GroupTarget:
       type: object
       required: [to]
@@ -1344,27 +1368,14 @@ components:
         offset: {type: [integer, 'null'], format: int64, description: The target for `offset`}
         topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
         partition: {type: [integer, 'null']}
-        preview: {type: boolean, description: Report the result without changing any offset}
-        positions:
-          type: array
-          description: >-
-            The `positions` of a preview. Exactly these offsets are set, instead of computing the target again. Refused with 409 if the group
-            has gone back since, so that more records would be skipped.
-          items:
-            type: object
-            required: [topic, partition, to]
-            properties:
-              topic: {type: string}
-              partition: {type: integer}
-              from: {type: [integer, 'null'], format: int64}
-              to: {type: integer, format: int64}
-              lag: {type: integer, format: int64, description: Ignored}
-            additionalProperties: false
+        preview: {$ref: '#/components/schemas/Preview'}
+        bounds: {$ref: '#/components/schemas/Bounds'}
       additionalProperties: false
     GroupMoves:
       type: object
       required: [positions]
       properties:
+        loss: {$ref: '#/components/schemas/Loss'}
         positions:
           type: array
           items:
@@ -1561,6 +1572,9 @@ components:
         definition: {$ref: '#/components/schemas/TypedValues'}
         plannedExchanges: {$ref: '#/components/schemas/PlannedEnds'}
         plannedQueues: {$ref: '#/components/schemas/PlannedEnds'}
+        force: {type: boolean, description: 'Only to store or delete a policy, or to delete a queue, like `preview` and `bounds`. Accepts any loss'}
+        preview: {$ref: '#/components/schemas/Preview'}
+        bounds: {$ref: '#/components/schemas/Bounds'}
     PlannedEnds:
       type: array
       description: Only to validate a binding. Its ends that do not exist yet, as they will be stored

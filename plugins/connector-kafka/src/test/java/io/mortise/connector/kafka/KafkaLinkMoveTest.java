@@ -38,7 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Tag("system")
 @Tag("no-rerun")
 class KafkaLinkMoveTest extends LinkFixture {
-    private static final String KEEP_20_RECORDS = "{\"configs\": {\"retention.records\": \"20\"}}";
+    private static final String KEEP_20_RECORDS =
+            "{\"configs\": {\"retention.records\": \"20\"}, \"force\": true}";
 
     @Test
     void aPromotionWaitsForTheSourceAndEndsTheFollowing() throws Exception {

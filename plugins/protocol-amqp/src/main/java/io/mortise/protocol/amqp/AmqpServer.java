@@ -58,6 +58,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The running plugin. It accepts connections and keeps one set of handlers for each event loop. */
@@ -253,8 +254,15 @@ final class AmqpServer
     }
 
     @Override
-    public boolean deleteIfDrained(Actor actor, String queue, boolean ifUnused) {
-        return topology.deleteIfDrained(actor, queue, ifUnused);
+    public boolean deleteQueue(
+            Actor actor, String queue, boolean ifUnused, Supplier<CompletionStage<Long>> deletion) {
+        return topology.deleteQueue(actor, queue, ifUnused, deletion);
+    }
+
+    @Override
+    public List<Tightening> tightenings(
+            Actor actor, TopologyObject.PolicyObject policy, boolean deleted) {
+        return topology.tightenings(actor, policy, deleted);
     }
 
     @Override

@@ -66,6 +66,9 @@ import java.util.function.Supplier;
  * node that loses leadership closes its logs, which discards their uncommitted batches.
  */
 public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Owner {
+    private static final Refusal SEALED =
+            new Refusal(Reason.NOT_READY, "the topic is about to be deleted; try again");
+
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
 
     /** The number of offsets that are reserved at a time for a non-persistent engine. */
@@ -132,6 +135,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     private volatile Refusal unavailable;
 
     // Guarded by the lock.
+    private int seals;
     private final Ring ring;
     private final LogState state;
     private final Sequencer sequencer;
@@ -572,6 +576,16 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                         batches, special, expectedLeaderEpoch, level, executor, callback, into);
     }
 
+    /** Refuses all appends, or ends the effect of one such call. Seals nest. */
+    public void setSealed(boolean sealed) {
+        lock.lock();
+        try {
+            seals += sealed ? 1 : -1;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private boolean tryAppend(
             ByteBuf batches,
             @Nullable SpecialAppend special,
@@ -587,6 +601,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             target = writer;
             if (phase != Phase.LEADING || target == null) {
                 return into.refused(unavailable);
+            }
+            if (seals > 0) {
+                return into.refused(SEALED);
             }
             if (expectedLeaderEpoch >= 0 && expectedLeaderEpoch != leaderEpoch) {
                 return into.refused(sequencer.fenced(leaderEpoch, expectedLeaderEpoch));

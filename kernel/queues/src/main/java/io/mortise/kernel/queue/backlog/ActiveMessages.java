@@ -23,7 +23,9 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The active messages of one queue in one partition: those that are ready, in flight or delayed.
@@ -672,6 +674,22 @@ public final class ActiveMessages extends MessageSource {
     /** Returns the number of ready, in-flight and delayed messages. */
     public long size() {
         return lines.size() + inFlight.inFlight().size() + delayed();
+    }
+
+    /** Returns the offset after the last ready, in-flight or delayed message. */
+    public long endOffset() {
+        var end = new LongAccumulator(Math::max, 0);
+        lines.each(ready -> end.accumulate(ready.end()));
+        eachUnready(offset -> end.accumulate(offset + 1));
+        return end.get();
+    }
+
+    /** Visits the offsets of the in-flight and the delayed messages. */
+    public void eachUnready(LongConsumer visitor) {
+        inFlight.inFlight().each(visitor::accept);
+        if (messageAttributes != null) {
+            messageAttributes.dues.each(visitor::accept);
+        }
     }
 
     private int delayed() {

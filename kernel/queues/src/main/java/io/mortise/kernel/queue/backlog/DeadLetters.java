@@ -79,6 +79,11 @@ public final class DeadLetters extends MessageSource {
         return line.waiting().size() + inFlight.size();
     }
 
+    /** Returns the offset after the last dead letter. */
+    public long endOffset() {
+        return Math.max(line.waiting().end(), inFlight.end());
+    }
+
     /** Moves a dead letter that was copied to offset {@code there} of {@code to}. */
     void move(long offset, DeadLetters to, long there) {
         to.reasons.add(reasons.remove(offset), there);

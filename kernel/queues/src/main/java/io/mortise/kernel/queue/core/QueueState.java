@@ -77,6 +77,8 @@ public final class QueueState {
     private volatile int repeatedDeliveries;
     private @Nullable Dispatcher dispatcher;
 
+    private int deliveryHolds;
+
     /** The dispatcher for dead-letter consumers. */
     private @Nullable Dispatcher deadLetterDispatcher;
 
@@ -319,9 +321,27 @@ public final class QueueState {
         return (known == null ? new QueueLimits(options(), counters()) : known).accepts();
     }
 
-    /** See {@link QueueLimits#full}. */
+    /** Returns true if no message may be delivered now. See {@link QueueLimits#full}. */
     public boolean full() {
-        return limits().full();
+        return deliveryHolds > 0 || limits().full();
+    }
+
+    /** Stops all deliveries until {@link #releaseDeliveries}. Holds nest. */
+    public void holdDeliveries() {
+        deliveryHolds++;
+    }
+
+    /** Ends one {@link #holdDeliveries}. */
+    public void releaseDeliveries() {
+        deliveryHolds--;
+        if (dispatcher != null) {
+            dispatcher.allChanged();
+            dispatcher.scheduleDispatch();
+        }
+        if (deadLetterDispatcher != null) {
+            deadLetterDispatcher.allChanged();
+            deadLetterDispatcher.scheduleDispatch();
+        }
     }
 
     public ArrivalStats intake() {

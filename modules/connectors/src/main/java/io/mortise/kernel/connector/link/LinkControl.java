@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * An operator's requests to verify, promote, revert and delete links. Thread-safe; methods block.
@@ -124,13 +125,30 @@ public final class LinkControl implements LinkState, AutoCloseable {
         verifications.values().forEach(LinkVerification::cancel);
     }
 
-    /** Makes one attempt to promote the topics with the given names and prefixes, or all. */
+    /** Returns what a forced promotion would give up now. */
+    public LinkLoss previewPromotion(ConnectorDefinition link, List<String> wanted) {
+        try (LinkHandle handle = open(link)) {
+            var promotion =
+                    new LinkPromotion(handle, links, runtime.status(link.name()), true, false);
+            return TaskGroup.unchecked(() -> promotion.preview(wanted));
+        }
+    }
+
+    /**
+     * Makes one attempt to promote the topics with the given names and prefixes, or all.
+     *
+     * @param check called before a forced promotion changes anything; throws to refuse it
+     */
     public LinkProgress promote(
-            ConnectorDefinition link, List<String> wanted, boolean force, boolean reverse) {
+            ConnectorDefinition link,
+            List<String> wanted,
+            boolean force,
+            boolean reverse,
+            Consumer<LinkLoss> check) {
         try (LinkHandle handle = open(link)) {
             var promotion =
                     new LinkPromotion(handle, links, runtime.status(link.name()), force, reverse);
-            return TaskGroup.unchecked(() -> promotion.run(wanted));
+            return TaskGroup.unchecked(() -> promotion.run(wanted, check));
         }
     }
 
@@ -207,6 +225,21 @@ public final class LinkControl implements LinkState, AutoCloseable {
                     "link '%s' %s. See 'mortise link status %1$s', or use 'mortise link delete %1$s --force'"
                             .formatted(link.name(), risk));
         }
+    }
+
+    /** Returns what the deletion of a link would give up; nothing for any other connector. */
+    public LinkLoss lossByDeletion(ConnectorDefinition link) {
+        String risk = risk(link);
+        if (risk == null) {
+            return new LinkLoss(Map.of(), List.of());
+        }
+        Map<String, Long> lags = new TreeMap<>();
+        runtime.status(link.name())
+                .lag()
+                .forEach(it -> lags.merge(it.topic(), it.lag(), Long::sum));
+        promoted(link).forEach(it -> lags.put(it.topic(), it.lag()));
+        lags.values().removeIf(it -> it == 0);
+        return new LinkLoss(lags, List.of("link '%s' %s".formatted(link.name(), risk)));
     }
 
     private @Nullable String risk(ConnectorDefinition link) {

@@ -22,15 +22,18 @@ import io.mortise.spi.protocol.ConsumerGroupImports.Import;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -62,18 +65,51 @@ final class LinkPromotion {
         this.reverse = reverse;
     }
 
-    /** Promotes the topics with the given names and prefixes, or all if there are none. */
-    LinkProgress run(List<String> wanted) throws InterruptedException {
+    private Predicate<String> selection(
+            List<String> wanted, Set<String> linked, Set<String> marked) {
+        Set<String> known = new HashSet<>(linked);
+        known.addAll(marked);
+        return link.selection(wanted, known, "linked");
+    }
+
+    /** Returns what a forced {@link #run} would give up now. */
+    LinkLoss preview(List<String> wanted) throws InterruptedException {
+        Map<String, Topic> linked = link.linkedTopics();
+        Set<String> marked = Promotion.all(link.stored()).keySet();
+        linked.keySet().removeIf(selection(wanted, linked.keySet(), marked).negate());
+        TenantId tenant = link.group().definition().tenant();
+        return loss(
+                links.imports() == null
+                        ? List.of()
+                        : links.localGroups(tenant, linked.keySet(), false),
+                linked);
+    }
+
+    private LinkLoss loss(List<ExportedGroup> groups, Map<String, Topic> linked) {
+        Map<String, Long> lags = new TreeMap<>();
+        linked.forEach(
+                (name, topic) -> {
+                    long[] ends = new long[topic.partitionCount()];
+                    Arrays.setAll(ends, i -> LinkTopics.partition(topic, i).logEndOffset());
+                    lags.put(name, lastKnownLag(name, ends));
+                });
+        return new LinkLoss(lags, unreadLosses(groups, linked));
+    }
+
+    /**
+     * Promotes the topics with the given names and prefixes, or all if there are none.
+     *
+     * @param check called before a forced promotion changes anything; throws to refuse it
+     */
+    LinkProgress run(List<String> wanted, Consumer<LinkLoss> check) throws InterruptedException {
         Map<String, Promotion> marks = Promotion.all(link.stored());
         Map<String, Topic> linked = link.linkedTopics();
-        Set<String> known = new HashSet<>(linked.keySet());
-        known.addAll(marks.keySet());
-        Predicate<String> selected = link.selection(wanted, known, "linked");
+        Predicate<String> selected = selection(wanted, linked.keySet(), marks.keySet());
         linked.keySet().removeIf(selected.negate());
         if (!linked.isEmpty()) {
             String waiting =
                     force
-                            ? lowerGroups(linked)
+                            ? lowerGroups(linked, check)
                             : awaitSource(linked, selected.and(it -> !marks.containsKey(it)));
             if (waiting != null) {
                 return LinkProgress.waitingFor(waiting);
@@ -306,9 +342,11 @@ final class LinkPromotion {
      * never commits such an offset, but a consumer that has come from the source may have. Notes
      * the groups that lose unread records.
      */
-    private @Nullable String lowerGroups(Map<String, Topic> linked) throws InterruptedException {
+    private @Nullable String lowerGroups(Map<String, Topic> linked, Consumer<LinkLoss> check)
+            throws InterruptedException {
         ConsumerGroupImports imports = links.imports();
         if (imports == null) {
+            check.accept(loss(List.of(), linked));
             return null;
         }
         TenantId tenant = link.group().definition().tenant();
@@ -319,7 +357,9 @@ final class LinkPromotion {
         } catch (RefusedException e) {
             return e.refusal().message();
         }
-        notes.addAll(unreadLosses(groups, linked));
+        LinkLoss loss = loss(groups, linked);
+        check.accept(loss);
+        notes.addAll(loss.findings());
         for (ExportedGroup group : groups) {
             List<Import> lowered = selected.test(group.name()) ? lowered(group, linked) : List.of();
             if (!lowered.isEmpty()) {

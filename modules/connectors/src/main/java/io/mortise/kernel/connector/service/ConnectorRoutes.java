@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.audit.AuditLog;
 import io.mortise.kernel.cluster.ClusterNode;
@@ -19,6 +20,8 @@ import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.connector.link.LinkControl;
 import io.mortise.kernel.connector.link.LinkControl.PromotedTopic;
+import io.mortise.kernel.connector.link.LinkLoss;
+import io.mortise.kernel.connector.link.LinkProgress;
 import io.mortise.kernel.connector.link.Links;
 import io.mortise.kernel.connector.link.PromotionState;
 import io.mortise.kernel.metadata.ConnectorDefinition;
@@ -99,7 +102,16 @@ final class ConnectorRoutes {
                 one,
                 describe,
                 routes.inNamedTenant(call -> routes.row(call.variable("name"))));
-        router.route("DELETE", one, delete, routes.entering(routes::remove));
+        router.route(
+                "DELETE",
+                one,
+                delete,
+                routes.entering(call -> routes.remove(call, Guard.ofQuery(call))));
+        router.route(
+                "POST",
+                one + "/delete",
+                delete,
+                routes.entering(call -> routes.remove(call, Guard.ofBody(call))));
         String positions = one + "/positions";
         router.route(
                 "GET",
@@ -349,12 +361,29 @@ final class ConnectorRoutes {
         return row(changed);
     }
 
-    private @Nullable Object remove(AdminCall call) {
-        if (!call.query("force").flag("force")) {
-            links.requireDispensable(existing(call.variable("name")));
+    private Object remove(AdminCall call, Guard guard) {
+        ConnectorDefinition connector = existing(call.variable("name"));
+        var deletion = new LinkGuard(guard);
+        if (guard.isPreview() || guard.isConfirmation()) {
+            deletion.admit(links.lossByDeletion(connector));
+        } else if (guard.isForced()) {
+            deletion.admit(lossIfKnown(connector));
+        } else {
+            links.requireDispensable(connector);
         }
-        connectors.remove(call.variable("name")).toCompletableFuture().join();
-        return null;
+        if (!guard.isPreview()) {
+            connectors.remove(connector.name()).toCompletableFuture().join();
+        }
+        return deletion.answer(Map.of());
+    }
+
+    /** Force also deletes a link whose state cannot be read. */
+    private LinkLoss lossIfKnown(ConnectorDefinition link) {
+        try {
+            return links.lossByDeletion(link);
+        } catch (RefusedException unknown) {
+            return new LinkLoss(Map.of(), List.of("the loss is unknown: " + unknown.getMessage()));
+        }
     }
 
     private Object pause(AdminCall call, boolean paused) {
@@ -437,11 +466,26 @@ final class ConnectorRoutes {
     private Object promote(AdminCall call) {
         call.query();
         ConnectorDefinition link = judgedLink(call);
-        AdminCall.Body body = call.optionalBody("topics", "force", "reverse");
+        AdminCall.Body body = call.optionalBody(Guard.members("topics", "force", "reverse"));
+        Guard guard = Guard.of(body);
+        var promotion = new LinkGuard(guard);
+        if (!guard.isForced() && (guard.isPreview() || guard.isConfirmation())) {
+            throw AdminCall.invalid(
+                    "only a promotion with 'force' can lose records, and has a preview");
+        } else if (guard.isPreview()) {
+            promotion.admit(links.previewPromotion(link, body.texts("topics")));
+            return promotion.answer(new LinkProgress(false, "", List.of(), List.of()));
+        }
         if (body.flag("reverse")) {
             adoptCopyBack(call, link);
         }
-        return links.promote(link, body.texts("topics"), body.flag("force"), body.flag("reverse"));
+        return promotion.answer(
+                links.promote(
+                        link,
+                        body.texts("topics"),
+                        guard.isForced(),
+                        body.flag("reverse"),
+                        promotion::admit));
     }
 
     private Object revert(AdminCall call) {

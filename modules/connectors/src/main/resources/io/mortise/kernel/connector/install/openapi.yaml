@@ -44,6 +44,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: installCatalogEntry
+      x-discards: never
       tags: [connectors]
       summary: Install, upgrade or repair an entry of the catalogue on every node
       description: Needs `create` on all plugins.
@@ -64,6 +65,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: uninstallCatalogEntry
+      x-discards: never
       tags: [connectors]
       summary: Remove an installed entry from every node
       description: Needs `create` on all plugins.

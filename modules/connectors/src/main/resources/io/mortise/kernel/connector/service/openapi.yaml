@@ -21,6 +21,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: createConnector
+      x-discards: never
       tags: [connectors]
       summary: Create a connector
       description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
@@ -33,6 +34,7 @@ paths:
   /connectors/validate:
     post:
       operationId: validateConnector
+      x-discards: never
       tags: [connectors]
       summary: Validate settings without creating a connector
       description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
@@ -65,6 +67,7 @@ paths:
   /connectors/test:
     post:
       operationId: testNewConnector
+      x-discards: never
       tags: [connectors]
       summary: Test the connection to the external system without creating a connector (30 s timeout)
       description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
@@ -77,6 +80,7 @@ paths:
   /connectors/try:
     post:
       operationId: tryNewConnector
+      x-discards: never
       tags: [connectors]
       summary: Preview a sink's output without creating a connector
       description: Needs `create` on the connector, `read` on its topics and `write` on a processor's outputs.
@@ -112,6 +116,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: alterConnector
+      x-discards: unguarded
       tags: [connectors]
       summary: Change topics or settings
       description: A secret that is sent as *** keeps its current value. Needs `alter` on the connector.
@@ -128,19 +133,43 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteConnector
+      x-discards: unguarded
       tags: [connectors]
       summary: Delete a connector
       description: Needs `delete` on the connector. A link is refused while its deletion could lose records.
       parameters:
         - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/ConnectorDeletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
+    post:
+      operationId: deleteConnectorWithPreview
+      x-discards: guarded
+      tags: [connectors]
+      summary: Preview or confirm the deletion of a connector
+      description: Like `DELETE /connectors/{name}`. Only the deletion of a link has a loss.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                force: {type: boolean, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorDeletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/pause:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: pauseConnector
+      x-discards: never
       tags: [connectors]
       summary: Pause a connector
       description: Needs `alter` on the connector.
@@ -152,6 +181,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: resumeConnector
+      x-discards: never
       tags: [connectors]
       summary: Resume a connector
       description: Needs `alter` on the connector.
@@ -163,6 +193,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: restartConnector
+      x-discards: never
       tags: [connectors]
       summary: Restart all tasks of a connector
       description: Needs `alter` on the connector.
@@ -174,6 +205,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: replayConnector
+      x-discards: never
       tags: [connectors]
       summary: Replay a connector's dead letters
       description: Needs `alter` on the connector.
@@ -185,6 +217,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: readSourceAccess
+      x-discards: never
       tags: [connectors]
       summary: Read the access rules of a link's source
       description: Needs `alter` on the connector, which must be a link. Changes nothing.
@@ -205,6 +238,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: syncConnector
+      x-discards: never
       tags: [connectors]
       summary: Copy the offsets of a link's groups now
       description: Needs `alter` on the connector, which must be a running link.
@@ -224,6 +258,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: verifyLink
+      x-discards: never
       tags: [connectors]
       summary: Start to compare a link's topics with their source
       description: Needs `alter` on the connector, and the rights to its topics and groups. Replaces its previous verification.
@@ -243,6 +278,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: promoteLink
+      x-discards: guarded
       tags: [connectors]
       summary: Make a link's topics writable
       description: Needs `alter` on the connector, and the rights to its topics and groups; with `reverse` also `read` on the topics. Repeat the request until it is `done`.
@@ -255,6 +291,8 @@ paths:
                 topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
                 force: {type: boolean, description: "Promotes the copy as it is, without the source"}
                 reverse: {type: boolean, description: Copies new records back to the source}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/LinkProgress'}
@@ -264,6 +302,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: revertLink
+      x-discards: unguarded
       tags: [connectors]
       summary: Return a link's promoted topics and moved groups to the source
       description: Needs the same rights as a promotion with `reverse`. Repeat the request until it is `done`.
@@ -284,6 +323,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: restartConnectorTask
+      x-discards: never
       tags: [connectors]
       summary: Restart one task
       description: Needs `alter` on the connector.
@@ -295,6 +335,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: testConnector
+      x-discards: never
       tags: [connectors]
       summary: Test a connector's connection to its external system (30 s timeout)
       description: Needs `alter` on the connector.
@@ -306,6 +347,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: tryConnector
+      x-discards: never
       tags: [connectors]
       summary: Preview a sink's output
       description: Needs `alter` on the connector and `read` on its topics.
@@ -334,6 +376,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: moveConnectorPositions
+      x-discards: unguarded
       tags: [connectors]
       summary: Change the positions of a paused connector
       description: Needs `alter` on the connector.
@@ -351,6 +394,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: resetConnectorPositions
+      x-discards: unguarded
       tags: [connectors]
       summary: Reset all positions of a paused connector to the start
       description: Needs `alter` on the connector.
@@ -368,6 +412,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     put:
       operationId: updateConnectorPool
+      x-discards: never
       tags: [connectors]
       summary: Set whether the active node runs the tasks that no node of the pool can run
       requestBody:
@@ -380,6 +425,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: removeConnectorPool
+      x-discards: never
       tags: [connectors]
       summary: Remove a pool without nodes, which returns all tasks to the active node
       responses:
@@ -390,6 +436,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: decodeValues
+      x-discards: never
       tags: [connectors]
       summary: Convert values of a format, such as avro or protobuf, to JSON
       description: Needs `create` on the connector `*`. The results may have 8 MiB in all. Answers 503 if a schema registry is unavailable.
@@ -464,6 +511,9 @@ components:
   parameters:
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
   responses:
+    ConnectorDeletion:
+      description: Deleted, unless the request is a preview
+      content: {application/json: {schema: {type: object, properties: {loss: {$ref: '#/components/schemas/Loss'}}}}}
     LinkProgress:
       description: The result of one attempt
       content:
@@ -472,6 +522,7 @@ components:
             type: object
             required: [done, waiting, topics, notes]
             properties:
+              loss: {$ref: '#/components/schemas/Loss'}
               done: {type: boolean}
               waiting: {type: string, description: What the next attempt waits for}
               notes: {type: array, items: {type: string}}

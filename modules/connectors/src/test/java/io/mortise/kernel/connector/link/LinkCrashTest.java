@@ -195,7 +195,7 @@ class LinkCrashTest {
     void aCommitWithoutAnAnswerRepeatsAndLosesNothing(boolean takesEffect) throws Exception {
         try (var node = new ConnectorNode()) {
             start(node);
-            node.links.promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true, _ -> {});
             node.append("t", 0, "a");
             awaitCopiedBack(node);
             source.failingCommit = takesEffect;
@@ -225,7 +225,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             ConnectorNode.done(node.runtime.pause("l", true));
-            node.links.promote(link, List.of(), true, false);
+            node.links.promote(link, List.of(), true, false, _ -> {});
             Topic topic = node.topics.find(link.tenant(), "t");
             // This is the state between the two steps of a promotion.
             ConnectorNode.done(node.topics.configureLinked(topic.id(), Map.of(), "l"));
@@ -241,7 +241,7 @@ class LinkCrashTest {
     void aLinkWithRecordsToCopyBackIsKeptAlsoWithoutItsPlugin() throws Exception {
         try (var node = new ConnectorNode()) {
             Registration plugin = start(node);
-            node.links.promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true, _ -> {});
             plugin.close();
             node.append("t", 0, "a");
 
@@ -257,7 +257,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             LinkControl control = node.links;
-            control.promote(link, List.of(), true, true);
+            control.promote(link, List.of(), true, true, _ -> {});
             node.append("t", 0, "a", "b", "c");
             awaitCopiedBack(node);
             source.committed.tailMap(1L).clear();
@@ -288,7 +288,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.forbidden = true;
-            node.links.promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true, _ -> {});
             node.append("t", 0, "a", "b");
 
             Await.until(
@@ -312,7 +312,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.step = 2; // Each record needs a pair.
-            node.links.promote(link, List.of(), true, true);
+            node.links.promote(link, List.of(), true, true, _ -> {});
             int count = WriteBack.MAX_PAIRS + 10_000;
             for (int i = 0; i < count; i += 5_000) {
                 node.append("t", 0, Collections.nCopies(5_000, "v").toArray(String[]::new));

@@ -37,6 +37,7 @@ paths:
   /remote/sync:
     post:
       operationId: syncRemote
+      x-discards: unguarded
       tags: [broker]
       summary: Upload what is due, write a backup and delete unneeded objects
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
@@ -61,6 +62,7 @@ paths:
   /remote/check:
     post:
       operationId: checkRemote
+      x-discards: never
       tags: [broker]
       summary: Download and verify all objects
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
@@ -81,6 +83,7 @@ paths:
   /remote/preview-loss:
     post:
       operationId: previewRemoteLoss
+      x-discards: never
       tags: [broker]
       summary: Find the records that giving up lost packs would cost
       description: Reads all packs whose records are not uploaded, and changes nothing. Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
@@ -104,6 +107,7 @@ paths:
   /remote/rebuild:
     post:
       operationId: rebuildRemote
+      x-discards: unguarded
       tags: [broker]
       summary: Plan or apply a rebuild of lost indexes from the data objects
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.

@@ -15,6 +15,7 @@ import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.codec.method.QueueDelete;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
+import io.mortise.protocol.amqp.host.PolicyPreview;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -37,9 +38,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -83,13 +87,7 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
     @Override
     public boolean put(Actor actor, TopologyObject object) {
         var check = new TopologyCheck(inside, stored(actor.principal().tenant()), actor);
-        Check result = check.run(object, List.of());
-        if (!result.refusals().isEmpty()) {
-            Map.Entry<String, Refusal> first = result.refusals().entrySet().iterator().next();
-            String field = first.getKey().isEmpty() ? "" : first.getKey() + ": ";
-            throw new RefusedException(
-                    first.getValue().reason(), field + first.getValue().message());
-        } else if (!result.changes()) {
+        if (!changes(check, object)) {
             return false;
         }
         if (object instanceof PolicyObject policy) {
@@ -133,7 +131,8 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
     }
 
     @Override
-    public boolean deleteIfDrained(Actor actor, String name, boolean ifUnused) {
+    public boolean deleteQueue(
+            Actor actor, String name, boolean ifUnused, Supplier<CompletionStage<Long>> deletion) {
         LastingObjects stored = stored(actor.principal().tenant());
         new TopologyCheck(inside, stored, actor).requireConfigure(name);
         VirtualHost host = inside.hosts().of(actor.principal().tenant());
@@ -141,14 +140,51 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
         if (queue == null) {
             return false;
         }
+        // The broker's queue does not count consumers without credit.
+        Supplier<CompletionStage<Long>> checked =
+                () ->
+                        ifUnused && queue.hasConsumers()
+                                ? CompletableFuture.failedFuture(
+                                        new RefusedException(
+                                                Reason.IN_USE,
+                                                "queue '" + name + "' has consumers"))
+                                : deletion.get();
         translatingErrors(
                 () -> {
                     // The connection checks that the actor may use the virtual host.
                     try (InProcessClient _ = connect(actor)) {
-                        host.deleteIfDrained(queue, ifUnused, loop()).toCompletableFuture().join();
+                        host.delete(queue, checked, loop()).toCompletableFuture().join();
                     }
                 });
         return true;
+    }
+
+    @Override
+    public List<Tightening> tightenings(Actor actor, PolicyObject policy, boolean deleted) {
+        var check = new TopologyCheck(inside, stored(actor.principal().tenant()), actor);
+        if (deleted) {
+            check.requirePolicymaker(policy);
+        } else if (!changes(check, policy)) {
+            return List.of();
+        }
+        return new PolicyPreview(
+                        inside.hosts().of(actor.principal().tenant()),
+                        LastingObjects.kind(policy),
+                        policy.name(),
+                        deleted ? null : check.policyToStore(policy))
+                .tightenings();
+    }
+
+    /** Returns false if the object exists as given. Throws if it cannot be stored. */
+    private static boolean changes(TopologyCheck check, TopologyObject object) {
+        Check result = check.run(object, List.of());
+        if (!result.refusals().isEmpty()) {
+            Map.Entry<String, Refusal> first = result.refusals().entrySet().iterator().next();
+            String field = first.getKey().isEmpty() ? "" : first.getKey() + ": ";
+            throw new RefusedException(
+                    first.getValue().reason(), field + first.getValue().message());
+        }
+        return result.changes();
     }
 
     @Override

@@ -353,7 +353,7 @@ public final class DeclaredQueue {
         return usedNanos;
     }
 
-    synchronized boolean hasConsumers() {
+    public synchronized boolean hasConsumers() {
         return consumers > 0;
     }
 

@@ -203,6 +203,14 @@ public final class Policies {
         }
     }
 
+    /** Returns a copy to evaluate, in which one policy is replaced. A null policy is removed. */
+    Policies with(Kind kind, String name, @Nullable Policy policy) {
+        var copy = new Policies(tenant, definitions, limits, applied);
+        all.forEach((each, entries) -> copy.of(each).putAll(entries));
+        copy.defined(kind, name, policy);
+        return copy;
+    }
+
     /** Returns the policies that apply to a queue. */
     public Effective ofQueue(DeclaredQueue queue) {
         return ofQueue(queue.name(), queue.type(), queue.isArtemis());

@@ -17,12 +17,10 @@ import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.protocol.amqp.routing.RoutingTable.Removed;
 import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
-import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -455,7 +453,8 @@ public final class VirtualHost {
         return delete(queue, () -> queue.queue().delete(ifUnused, ifEmpty, executor), executor);
     }
 
-    private CompletionStage<Long> delete(
+    /** Deletes a queue and its bindings, unless the deletion of the broker's queue fails. */
+    public CompletionStage<Long> delete(
             DeclaredQueue queue, Supplier<CompletionStage<Long>> deletion, Executor executor) {
         return serializer.take(
                 "queue/" + queue.name(),
@@ -466,36 +465,6 @@ public final class VirtualHost {
                                 .thenCompose(
                                         messages ->
                                                 forget(queue, executor).thenApply(_ -> messages)));
-    }
-
-    /** Deletes a queue and its bindings, unless it has messages of any kind. */
-    public CompletionStage<Long> deleteIfDrained(
-            DeclaredQueue queue, boolean ifUnused, Executor executor) {
-        return delete(
-                queue,
-                () -> {
-                    String obstacle = obstacleToDeletion(queue, ifUnused);
-                    return obstacle == null
-                            ? queue.queue().deleteIfDrained(ifUnused, executor)
-                            : CompletableFuture.failedFuture(
-                                    new RefusedException(
-                                            Reason.IN_USE,
-                                            "queue '" + queue.name() + "' " + obstacle));
-                },
-                executor);
-    }
-
-    /** The broker's queue counts neither a stream's messages nor consumers without credit. */
-    private @Nullable String obstacleToDeletion(DeclaredQueue queue, boolean ifUnused) {
-        if (queue.isStream()) {
-            Partition log = streams.log(queue);
-            if (log == null) {
-                return "may have messages in its log, which is unavailable";
-            } else if (log.logEndOffset() > log.logStartOffset()) {
-                return "has " + (log.logEndOffset() - log.logStartOffset()) + " messages";
-            }
-        }
-        return ifUnused && queue.hasConsumers() ? "has consumers" : null;
     }
 
     /** Deletes a queue because its last consumer or its connection has gone. */

@@ -1,8 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.manifest;
+package io.mortise.kernel.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mortise.kernel.partition.LogDiscards;
+import io.mortise.spi.broker.Partition;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,26 +15,34 @@ final class Retention {
     private static final String POLICY = "cleanup.policy";
     private static final String MODE = "retention.mode";
     private static final String TIERED = "remote.storage.enable";
-    private static final List<String> LIMITS =
-            List.of("retention.ms", "retention.bytes", "retention.records");
+    private static final String AGE = "retention.ms";
+    private static final String BYTES = "retention.bytes";
+    private static final String RECORDS = "retention.records";
+    private static final List<String> LIMITS = List.of(AGE, BYTES, RECORDS);
     private static final List<String> COMPACTION_DELAYS =
             List.of("min.compaction.lag.ms", "delete.retention.ms");
 
     /** From the mode that keeps the most to the one that keeps the least. */
     private static final List<String> MODES = List.of("limits", "auto", "acknowledged");
 
-    private final JsonNode own;
-    private final Map<String, JsonNode> defaults;
+    private final Map<String, String> own;
+    private final Map<String, String> defaults;
 
     /**
      * Creates the retention of a topic.
      *
-     * @param own the topic's own configs, as the broker has normalized them
-     * @param defaults the rows of {@code GET /configs}, by name
+     * @param own the topic's own configs, normalized
      */
-    Retention(JsonNode own, Map<String, JsonNode> defaults) {
+    Retention(Map<String, String> own, Map<String, String> defaults) {
         this.own = own;
         this.defaults = defaults;
+    }
+
+    /** Returns the offset below which this retention can delete records now. Blocks. */
+    long firstKept(Partition partition) {
+        return cleans("delete")
+                ? LogDiscards.firstWithin(partition, limit(AGE), limit(BYTES), limit(RECORDS))
+                : partition.logStartOffset();
     }
 
     /** Describes each config by which this retention keeps less than an earlier one. */
@@ -45,12 +54,12 @@ final class Retention {
         if (cleans("delete")) {
             // In the mode 'auto', any limit of the topic's own keeps acknowledged messages.
             boolean losesAllLimits =
-                    value(MODE).equals("auto") && LIMITS.stream().noneMatch(own::has);
+                    value(MODE).equals("auto") && LIMITS.stream().noneMatch(own::containsKey);
             LIMITS.stream()
                     .filter(
                             it ->
                                     limit(it) < earlier.limit(it)
-                                            || (losesAllLimits && earlier.own.has(it)))
+                                            || (losesAllLimits && earlier.own.containsKey(it)))
                     .forEach(keys::add);
         }
         if (cleans("compact")) {
@@ -68,8 +77,7 @@ final class Retention {
     }
 
     private String value(String key) {
-        JsonNode row = defaults.get(key);
-        return own.path(key).asText(row == null ? "" : row.path("defaultValue").asText());
+        return own.getOrDefault(key, defaults.getOrDefault(key, ""));
     }
 
     private boolean cleans(String policy) {
@@ -78,7 +86,7 @@ final class Retention {
 
     /** A negative value means that there is no limit. */
     private long limit(String key) {
-        Long limit = TypedValues.wholeNumber(value(key));
-        return limit == null || limit < 0 ? Long.MAX_VALUE : limit;
+        String text = value(key);
+        return text.isEmpty() || text.startsWith("-") ? Long.MAX_VALUE : Long.parseLong(text);
     }
 }

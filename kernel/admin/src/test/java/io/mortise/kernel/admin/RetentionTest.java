@@ -1,12 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.manifest;
+package io.mortise.kernel.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,20 +40,11 @@ final class RetentionTest {
     }
 
     private static Retention retention(String own) {
-        Map<String, JsonNode> defaults = new HashMap<>();
-        configs(DEFAULTS)
-                .forEachEntry(
-                        (key, value) ->
-                                defaults.put(
-                                        key,
-                                        JsonNodeFactory.instance
-                                                .objectNode()
-                                                .set("defaultValue", value)));
-        return new Retention(configs(own), defaults);
+        return new Retention(configs(own), configs(DEFAULTS));
     }
 
-    private static ObjectNode configs(String text) {
-        ObjectNode configs = JsonNodeFactory.instance.objectNode();
+    private static Map<String, String> configs(String text) {
+        Map<String, String> configs = new HashMap<>();
         for (String config : text.split(" ", -1)) {
             if (!config.isEmpty()) {
                 String[] parts = config.split("=", -1);

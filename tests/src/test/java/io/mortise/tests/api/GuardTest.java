@@ -1,0 +1,258 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.api;
+
+import static io.mortise.tests.api.LiveApi.column;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Previews and confirmations of deletions, of replays, and of lower retentions and limits. */
+@Timeout(120)
+class GuardTest {
+    private static final String DELETE_QUEUE = "/topology/queues/delete";
+    private static final String POLICIES = "/topology/policies";
+
+    @TempDir private static Path data;
+    private static LiveApi api;
+    private static Connection connection;
+    private static Channel channel;
+
+    @BeforeAll
+    static void start() throws Exception {
+        api = new LiveApi(data);
+        connection = api.amqp("guard");
+        channel = connection.createChannel();
+        channel.confirmSelect();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        connection.close();
+        api.close();
+    }
+
+    @Test
+    void topicIsDeletedOnlyWithTheMessagesOfThePreview() {
+        String path = "/topics/orders/delete";
+        createTopic("orders", 2);
+        String late = confirmation("POST", path, "");
+        append("orders");
+
+        assertThat(api.refused(409, "POST", path, late))
+                .contains("has 3 messages", "preview again");
+        append("orders");
+        String current = confirmation("POST", path, "");
+        assertThat(api.post(path, current).at("/loss/count").asInt()).isEqualTo(4);
+
+        createTopic("orders", 0);
+        api.refused(409, "POST", path, current);
+        api.get("/topics/orders");
+    }
+
+    @Test
+    void commandConfirmsItsDryRun() {
+        createTopic("dry", 2);
+
+        String shown = api.command(0, "topic", "delete", "dry", "--dry-run");
+
+        assertThat(shown).contains("topic 'dry' has 2 messages", "nothing is changed");
+        append("dry");
+        api.command(1, "topic", "delete", "dry", "--confirm", bounds(shown));
+        shown = api.command(0, "topic", "delete", "dry", "--dry-run");
+        assertThat(api.command(0, "topic", "delete", "dry", "--confirm", bounds(shown)))
+                .contains("messages lost: 3");
+        assertThat(api.get("/audit").toString().split("/topics/dry/delete", -1))
+                .as("the audit log has both confirmations, and no preview")
+                .hasSize(3);
+    }
+
+    @Test
+    void lowerRetentionNeedsConsentOnlyIfItDeletesAtOnce() {
+        String path = "/topics/history";
+        String two = "'configs': {'retention.records': 2}, ";
+        createTopic("history", 5);
+
+        api.command(0, "topic", "config", "history", "--set", "retention.ms=1h");
+        assertThat(api.command(1, "topic", "config", "history", "--set", "retention.records=2"))
+                .contains("up to 3 of 5", "retention.records: -1 -> 2", "--force");
+        api.refused(409, "PATCH", path, "{'configs': {'retention.ms': '30m'}, 'bounds': []}");
+        String confirmed = confirmation("PATCH", path, two);
+        assertThat(api.get(path).path("configs").has("retention.records")).isFalse();
+
+        assertThat(api.call(200, "PATCH", path, confirmed).at("/loss/count").asInt()).isEqualTo(3);
+        api.call(200, "PATCH", path, "{'configs': {'retention.records': 100}}");
+        api.refused(409, "PATCH", path, confirmed);
+    }
+
+    @Test
+    void queueIsDeletedOnlyWithTheMessagesOfThePreview() throws Exception {
+        for (String type : new String[] {"classic", "stream"}) {
+            String name = "'name': '$" + type + "', ";
+            declare("$" + type, Map.of("x-queue-type", type));
+            publish("$" + type, 2);
+            String late = confirmation("POST", DELETE_QUEUE, name);
+            publish("$" + type, 1);
+
+            assertThat(api.refused(409, "POST", DELETE_QUEUE, late)).contains("has 3 messages");
+            publish("$" + type, 1);
+            String current = confirmation("POST", DELETE_QUEUE, name);
+            assertThat(api.post(DELETE_QUEUE, current).at("/loss/count").asInt()).isEqualTo(4);
+
+            declare("$" + type, Map.of("x-queue-type", type));
+            publish("$" + type, 1);
+            api.refused(409, "POST", DELETE_QUEUE, current);
+        }
+    }
+
+    @Test
+    void deletionCountsEveryRecordThatWasAcknowledgedBesideIt() throws Exception {
+        for (int round = 0; round < 5; round++) {
+            declare("racing" + round, Map.of("x-queue-type", "stream"));
+            String topic = api.get("/queues/racing" + round).path("streamTopic").asText();
+            String message = "{'topic': '" + topic + "', 'partition': 0, 'value': 'x'}";
+            api.post("/messages", message);
+            var publisher =
+                    CompletableFuture.supplyAsync(
+                            () -> appendUntilRefused(message), Thread::startVirtualThread);
+
+            JsonNode deleted = api.post(DELETE_QUEUE, "{'name': 'racing" + round + "'}");
+
+            int acknowledged = publisher.join() + 2;
+            api.post("/messages", message); // A message after the deletion creates the topic again.
+            int later = api.get("/topics/" + topic).path("messages").asInt();
+            assertThat(deleted.at("/loss/count").asInt() + later).isEqualTo(acknowledged);
+        }
+    }
+
+    private static int appendUntilRefused(String message) {
+        int acknowledged = 0;
+        try {
+            while (acknowledged < 20) {
+                api.post("/messages", message);
+                acknowledged++;
+            }
+        } catch (AssertionError refused) {
+            // The stream is being deleted.
+        }
+        return acknowledged;
+    }
+
+    @Test
+    void policyNeedsConsentToDiscardAndSoDoesItsDeletion() throws Exception {
+        String limit = "'name': 'few', 'pattern': 'jobs$', 'definition': {'max-length': 2}, ";
+        String shield =
+                "{'name': 'many', 'pattern': '^big', 'priority': 1, 'definition': {'max-length':"
+                        + " 9}}";
+        declare("jobs", Map.of());
+        declare("big-jobs", Map.of());
+        publish("big-jobs", 5);
+        api.call(200, "PUT", POLICIES, shield);
+        String whileEmpty = confirmation("PUT", POLICIES, limit);
+        publish("jobs", 5);
+
+        api.refused(409, "PUT", POLICIES, whileEmpty);
+        assertThat(api.refused(409, "PUT", POLICIES, "{" + limit + "'force': false}"))
+                .contains("up to 3 of 5", "max-length: 2");
+        assertThat(channel.messageCount("jobs")).isEqualTo(5);
+        api.call(200, "PUT", POLICIES, confirmation("PUT", POLICIES, limit));
+        api.await("/queues/jobs", it -> it.path("ready").asInt() == 2);
+
+        assertThat(api.refused(409, "POST", POLICIES + "/delete", "{'name': 'many'}"))
+                .contains("policy 'few'");
+        assertThat(channel.messageCount("big-jobs")).isEqualTo(5);
+    }
+
+    @Test
+    void repeatedReplayTakesOnlyTheLettersOfItsPreview() throws Exception {
+        String path = "/queues/letters/replay";
+        declare("letters", Map.of());
+        declare(
+                "work",
+                Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "letters"));
+        publish("work", 3);
+        for (int i = 0; i < 3; i++) {
+            channel.basicReject(
+                    channel.basicGet("work", false).getEnvelope().getDeliveryTag(), false);
+        }
+        api.await("/queues/letters", it -> it.path("ready").asInt() == 3);
+
+        String confirmed = confirmation("POST", path, "'limit': 2, ");
+
+        assertThat(channel.messageCount("work")).isZero();
+        assertThat(api.post(path, confirmed).path("replayed").asInt()).isEqualTo(2);
+        assertThat(api.post(path, confirmed).path("replayed").asInt()).isZero();
+        assertThat(channel.messageCount("letters")).isOne();
+    }
+
+    @Test
+    void sessionsThatAppearAfterThePreviewStay() {
+        String path = "/sessions/delete";
+        openSession("pump-idle").disconnect();
+        openSession("pump-online");
+        String confirmed =
+                confirmation("POST", path, "'prefix': 'pump-', 'includeConnected': true, ");
+        openSession("pump-later").disconnect();
+
+        assertThat(api.post(path, confirmed).at("/loss/count").asInt()).isEqualTo(2);
+        Mqtt5BlockingClient returned = openSession("pump-online");
+        assertThat(api.post(path, confirmed).at("/loss/count").asInt()).isZero();
+
+        assertThat(column(api.get("/sessions").path("sessions"), "clientId"))
+                .containsExactly("pump-later", "pump-online");
+        returned.disconnect();
+    }
+
+    /** Previews a request whose members end with a comma, and returns its confirmation. */
+    private static String confirmation(String method, String path, String members) {
+        JsonNode preview = api.call(200, method, path, "{" + members + "'preview': true}");
+        return "{" + members + "'bounds': " + preview.at("/loss/bounds") + "}";
+    }
+
+    private static String bounds(String dryRun) {
+        return dryRun.replaceAll("(?s).*--confirm (\\S+).*", "$1");
+    }
+
+    private static Mqtt5BlockingClient openSession(String id) {
+        Mqtt5BlockingClient client = api.mqtt(id).buildBlocking();
+        client.connectWith().cleanStart(false).sessionExpiryInterval(600).send();
+        return client;
+    }
+
+    private static void createTopic(String name, int messages) {
+        api.post("/topics", "{'name': '" + name + "', 'partitions': 1}");
+        for (int i = 0; i < messages; i++) {
+            append(name);
+        }
+    }
+
+    private static void append(String topic) {
+        api.post("/messages", "{'topic': '" + topic + "', 'partition': 0, 'value': 'x'}");
+    }
+
+    private static void declare(String queue, Map<String, Object> arguments) throws IOException {
+        channel.queueDeclare(queue, true, false, false, arguments);
+    }
+
+    private static void publish(String queue, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            channel.basicPublish("", queue, null, new byte[1]);
+        }
+        channel.waitForConfirmsOrDie();
+    }
+}

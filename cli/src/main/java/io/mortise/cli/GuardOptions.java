@@ -66,6 +66,15 @@ final class GuardOptions {
         return addTo(request);
     }
 
+    /** Deletes a resource. A preview or confirmation needs a body, and so a route of its own. */
+    JsonNode delete(BrokerCommand command, ControlClient broker, String path, boolean force) {
+        if (!isUsed()) {
+            return report(command, broker.delete(path + (force ? "?force=true" : "")));
+        }
+        ObjectNode request = addTo(ControlClient.MAPPER.createObjectNode(), force, false);
+        return send(command, broker, "POST", path + "/delete", request);
+    }
+
     /**
      * Sends the request of a command that has {@code --force}, and prints what it discards.
      *
@@ -90,6 +99,10 @@ final class GuardOptions {
             throw CommandFailure.refused(
                     refused.getMessage() + ". See --dry-run, --confirm and --force");
         }
+        return report(command, answer);
+    }
+
+    private JsonNode report(BrokerCommand command, JsonNode answer) {
         JsonNode loss = answer.path("loss");
         long count = loss.path("count").asLong();
         String amount = (loss.path("atRisk").asLong() > 0 ? "up to " : "") + count;

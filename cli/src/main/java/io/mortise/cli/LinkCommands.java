@@ -208,8 +208,7 @@ final class LinkCommands {
         @Override
         void run(ControlClient broker) {
             link(broker, name);
-            ObjectNode request = guard.addTo(ControlClient.MAPPER.createObjectNode(), force, false);
-            guard.send(this, broker, "POST", path("/delete"), request);
+            guard.delete(this, broker, path(""), force);
             if (!guard.isDryRun()) {
                 out().println("link '" + name + "' is removed, and its topics are writable");
             }

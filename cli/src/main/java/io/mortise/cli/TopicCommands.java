@@ -314,10 +314,7 @@ final class TopicCommands {
 
         @Override
         void run(ControlClient broker) {
-            ObjectNode request = guard.addTo(ControlClient.MAPPER.createObjectNode(), force, false);
-            showWarning(
-                    guard.send(
-                            this, broker, "POST", "/topics/" + encoded(name) + "/delete", request));
+            showWarning(guard.delete(this, broker, "/topics/" + encoded(name), force));
             if (!guard.isDryRun()) {
                 out().println("topic '" + name + "' is deleted");
             }

@@ -46,5 +46,10 @@
             <artifactId>mortise-connector-testing</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-protocol-amqp</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

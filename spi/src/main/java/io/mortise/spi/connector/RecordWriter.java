@@ -42,7 +42,7 @@ public final class RecordWriter {
     /** The number of accepted later records after which no more are sent ahead. */
     private static final int MAX_WITNESSES = 5;
 
-    /** How often the suspects are sent again after each accepted later record. */
+    /** The number of retries of the refused records each time the target accepts a later record. */
     private static final int ROUNDS_PER_WITNESS = 3;
 
     private static final int ROUNDS = MAX_WITNESSES * ROUNDS_PER_WITNESS;
@@ -316,7 +316,7 @@ public final class RecordWriter {
         }
     }
 
-    /** What the halves of a request that was refused without blame have shown so far. */
+    /** The results so far of bisecting a request whose refusal named no record. */
     private enum Evidence {
         NONE,
         REQUEST_REFUSED,

@@ -104,6 +104,28 @@ public interface SinkConnector extends Connector {
         return false;
     }
 
+    /**
+     * Returns true if the sink passes records on as messages, to another broker or topic. It then
+     * receives no expired message, and each one with a lifetime has its {@linkplain MessageDeadline
+     * deadline} in {@link SinkRecord#headers}.
+     *
+     * @since 1.4
+     */
+    default boolean forwardsMessages(Settings settings) {
+        return false;
+    }
+
+    /**
+     * Returns true if the sink needs the properties of messages that were published with AMQP.
+     * {@link SinkRecord#headers} of those then includes {@code m.a}, and never a client's own
+     * header with that name.
+     *
+     * @since 1.4
+     */
+    default boolean needsAmqpProperties(Settings settings) {
+        return false;
+    }
+
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;

@@ -17,6 +17,15 @@ public final class HeaderNames {
     /** Opaque bytes that a response repeats (MQTT Correlation Data). */
     public static final String CORRELATION_ID = "correlation-id";
 
+    /**
+     * The time at which the message expires, in milliseconds since the Unix epoch, as decimal text.
+     * Any writer may set it, so it carries a lifetime through connectors and through Kafka. {@link
+     * #EXPIRY} takes precedence.
+     *
+     * @since 1.4
+     */
+    public static final String DEADLINE = "__mortise.expires";
+
     /** The prefix of the headers that are reserved for the broker. */
     public static final String RESERVED_PREFIX = "m.";
 

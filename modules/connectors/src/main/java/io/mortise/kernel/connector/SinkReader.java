@@ -93,6 +93,9 @@ public final class SinkReader {
     /** The position before the gap at which this reader has stopped for good, or null. */
     private @Nullable LogPosition stoppedAt;
 
+    /** The refusal of the last read, if the topic is no valid input of the processor. */
+    private @Nullable RefusedException unsuitable;
+
     /** Needed offsets from {@code from} (inclusive) to {@code to} (exclusive) that are lost. */
     record Gap(long from, long to, boolean damaged) {}
 
@@ -251,8 +254,8 @@ public final class SinkReader {
         try {
             log.read(this::decode, () -> waitingBytes >= MAX_DECODED_BYTES);
         } catch (RefusedException e) {
-            if (e.refusal().reason() == Reason.NOT_AUTHORIZED) {
-                throw e; // A retry cannot pass the guard.
+            if (e.refusal().reason() == Reason.NOT_AUTHORIZED || e.equals(unsuitable)) {
+                throw e; // A retry cannot pass these checks.
             }
             throw new ReadRefusedException(e);
         }
@@ -357,7 +360,10 @@ public final class SinkReader {
     private void decode(ByteBuf bytes, int index, long from, long marker) throws IOException {
         guard.check(partition.topic());
         if (selection != null && letters == null) {
-            selection.requireSuitable(partition.topic());
+            unsuitable = selection.unsuitability(partition.topic());
+            if (unsuitable != null) {
+                throw unsuitable;
+            }
         }
         boolean brokerBuilt = BatchFormat.brokerBuilt(bytes, index);
         ByteBuf plain =

@@ -17,6 +17,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -33,8 +34,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides which stored records a sink receives, by their MQTT topic and retain flag, and which of
- * the broker's headers it sees. Not thread-safe.
+ * Decides which stored records a sink receives, by their MQTT topic, retain flag and expiry, and
+ * which of the broker's headers it sees. Not thread-safe.
  */
 final class SinkSelection {
     private final TaskGroup group;
@@ -42,6 +43,8 @@ final class SinkSelection {
     private final boolean describes;
     private final boolean needsPublisher;
     private final boolean needsRetainFlag;
+    private final boolean needsAmqpProperties;
+    private final boolean forwardsMessages;
     private final RetainedClear retainedClear;
     private final InputRequirements requirements;
     private final AddressBuffer address = new AddressBuffer();
@@ -56,6 +59,8 @@ final class SinkSelection {
         var sink = (SinkConnector) group.connector();
         this.needsPublisher = sink.needsPublisher(group.settings().connector());
         this.needsRetainFlag = sink.needsRetainFlag(group.settings().connector());
+        this.needsAmqpProperties = sink.needsAmqpProperties(group.settings().connector());
+        this.forwardsMessages = sink.forwardsMessages(group.settings().connector());
         this.requirements = InputRequirements.of(sink, group.settings().connector());
         this.retainedClear = sink.retainedClear(group.settings().connector());
     }
@@ -104,12 +109,33 @@ final class SinkSelection {
         if (needsPublisher) {
             selected = withReserved(selected, reserved.get(), PublisherIdentity::isHeader);
         }
-        if (needsRetainFlag) {
+        // A dead letter has kept the headers that were added when it was first selected.
+        if (needsRetainFlag && !isDeadLetter(record)) {
             selected = withReserved(selected, reserved.get(), HeaderNames.RETAINED::equals);
+        }
+        if (needsAmqpProperties && !isDeadLetter(record)) {
+            selected = withReserved(selected, reserved.get(), HeaderNames.AMQP::equals);
+        }
+        if (forwardsMessages) {
+            long deadline = MessageDeadline.ofLifetime(reserved.get(), record.timestampMillis());
+            selected = copy(selected, value, MessageDeadline.with(selected.headers(), deadline));
+            if (hasExpired(selected)) {
+                return null;
+            }
         }
         boolean clears =
                 value != null && value.length == 0 && has(reserved.get(), HeaderNames.RETAINED);
         return clears ? selectClear(selected) : selected;
+    }
+
+    /** Returns true if the sink skips a record because its deadline has passed. */
+    boolean hasExpired(SinkRecord record) {
+        return forwardsMessages
+                && MessageDeadline.of(record.headers()) <= group.plugin().clock().wallMillis();
+    }
+
+    private static boolean isDeadLetter(SinkRecord record) {
+        return !record.origin().equals(record.topic());
     }
 
     /** Returns a warning if the sink needs publishers that a topic does not store. Thread-safe. */
@@ -119,12 +145,10 @@ final class SinkSelection {
                 : InputRequirements.withoutPublisher(topic);
     }
 
-    /** Throws a {@link RefusedException} if a processor would get wrong results from a topic. */
-    void requireSuitable(Topic topic) {
+    /** Returns a refusal if a processor would get wrong results from a topic, otherwise null. */
+    @Nullable RefusedException unsuitability(Topic topic) {
         String fault = requirements.fault(topic);
-        if (fault != null) {
-            throw new RefusedException(Reason.INVALID_CONFIG, fault);
-        }
+        return fault == null ? null : new RefusedException(Reason.INVALID_CONFIG, fault);
     }
 
     /** Returns true if a record passes {@code topics.filter}. */
@@ -167,7 +191,7 @@ final class SinkSelection {
     }
 
     private List<Header> described(SinkRecord record, List<Header> reserved) {
-        boolean deadLetter = !record.origin().equals(record.topic());
+        boolean deadLetter = isDeadLetter(record);
         if (deadLetter && has(record.headers(), MqttFields.HEADER)) {
             return record.headers();
         }

@@ -80,7 +80,9 @@ public final class SinkTrial {
         }
         String reason =
                 selection.matches(record)
-                        ? "it clears a retained message"
+                        ? selection.hasExpired(record)
+                                ? "it has expired"
+                                : "it clears a retained message"
                         : "'" + selection.mqttTopic(record) + "' does not match topics.filter";
         return new Result(notes, List.of(entry(record, RecordPreview.skipped(reason))));
     }

@@ -94,6 +94,16 @@ final class AmqpSink implements SinkConnector {
     }
 
     @Override
+    public boolean forwardsMessages(Settings settings) {
+        return true;
+    }
+
+    @Override
+    public boolean needsAmqpProperties(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new AmqpSinkTask(context);
     }

@@ -6,6 +6,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mortise.connector.amqp.Publication.Outcome;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -106,10 +107,14 @@ final class AmqpSinkTask implements SinkTask {
     }
 
     private void add(SinkRecord record) throws Exception {
+        long nowMillis = context.plugin().clock().wallMillis();
+        if (MessageDeadline.of(record.headers()) <= nowMillis) {
+            return; // It has expired while the sink was retrying.
+        }
         Publication publication;
         try {
             PropertyMapping.checkRepeats(record, UnsupportedHeaders.of(context.settings()));
-            publication = new Publication(record, destination, connection().frameMax());
+            publication = new Publication(record, destination, connection().frameMax(), nowMillis);
         } catch (IllegalArgumentException invalid) {
             publishWindow();
             reject(record, String.valueOf(invalid.getMessage()));

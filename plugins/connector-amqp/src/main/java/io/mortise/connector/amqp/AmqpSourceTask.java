@@ -34,7 +34,7 @@ import java.util.Queue;
 
 /** Converts deliveries to records, and acknowledges them after the broker has committed them. */
 final class AmqpSourceTask implements SourceTask {
-    /** How often the task waits briefly for the oldest message of a stream, 10 s in all. */
+    /** The number of polls, 10 s in total, in which a stream must deliver its oldest message. */
     private static final int MAX_PROBE_WAITS = 40;
 
     private final TaskContext context;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.UnsupportedHeaders;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -138,17 +140,33 @@ final class PropertyMapping {
     }
 
     /**
-     * Returns the message properties for a record.
+     * Returns the message properties for a record. Its headers override the properties with which
+     * it was published to this broker, so that transforms apply.
      *
      * @throws IllegalArgumentException if a header name is too long
      */
-    static BasicProperties properties(SinkRecord record) {
-        var properties = new BasicProperties.Builder().deliveryMode(PERSISTENT);
-        if (record.timestampMillis() >= 0) {
+    static BasicProperties properties(SinkRecord record, long nowMillis) {
+        BasicProperties published = PublishedProperties.of(record.headers());
+        var properties =
+                new BasicProperties.Builder()
+                        .deliveryMode(PERSISTENT)
+                        .contentEncoding(published.getContentEncoding())
+                        .messageId(published.getMessageId())
+                        .type(published.getType())
+                        .appId(published.getAppId())
+                        .priority(published.getPriority())
+                        .timestamp(published.getTimestamp());
+        if (published.getTimestamp() == null && record.timestampMillis() >= 0) {
             properties.timestamp(seconds(Instant.ofEpochMilli(record.timestampMillis())));
         }
         Map<String, @Nullable Object> table = new HashMap<>();
-        for (Header header : record.headers()) {
+        if (published.getUserId() != null) {
+            table.put(USER_ID, published.getUserId());
+        }
+        for (Header header : MessageDeadline.without(record.headers())) {
+            if (header.name().equals(HeaderNames.AMQP)) {
+                continue;
+            }
             String text = Texts.decode(header.value());
             if (NullHeaders.valueOf(header) == null) {
                 table.put(fieldName(header.name()), null);
@@ -158,7 +176,34 @@ final class PropertyMapping {
                 table.put(fieldName(header.name()), text == null ? header.value() : text);
             }
         }
+        if (published.getHeaders() != null) {
+            published
+                    .getHeaders()
+                    .forEach((name, value) -> restore(table, fieldName(escape(name)), value));
+        }
+        long deadline = MessageDeadline.of(record.headers());
+        if (deadline != MessageDeadline.NONE) {
+            properties.expiration(
+                    Long.toString(Math.clamp(deadline - nowMillis, 0, MAX_EXPIRATION_MILLIS)));
+        }
         return properties.headers(table.isEmpty() ? null : table).build();
+    }
+
+    /**
+     * Gives a header its published type, unless a transform has changed or removed it. Tables and
+     * arrays are not among a record's headers, so they are added.
+     */
+    private static void restore(
+            Map<String, @Nullable Object> table, String name, @Nullable Object published) {
+        Object current = table.get(name);
+        if (published == null) {
+            return;
+        }
+        if (current == null
+                ? published instanceof Map || published instanceof List
+                : Arrays.equals(FieldValues.bytes(current), FieldValues.bytes(published))) {
+            table.put(name, published);
+        }
     }
 
     /** Handles repeated header names, of which an AMQP table holds only the last. */

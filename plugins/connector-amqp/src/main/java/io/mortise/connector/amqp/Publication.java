@@ -39,10 +39,11 @@ final class Publication {
      * @param frameMax the connection's maximum frame size, in bytes
      * @throws IllegalArgumentException if the record cannot be represented in AMQP
      */
-    Publication(SinkRecord source, Destination destination, int frameMax) throws IOException {
+    Publication(SinkRecord source, Destination destination, int frameMax, long nowMillis)
+            throws IOException {
         this.source = source;
         routingKey = RoutingKeys.of(destination.pattern(), source);
-        properties = PropertyMapping.properties(source);
+        properties = PropertyMapping.properties(source, nowMillis);
         body = source.value() == null ? new byte[0] : source.value();
         if (!source.headers().isEmpty() && properties.toFrame(0, body.length).size() > frameMax) {
             throw new IllegalArgumentException(

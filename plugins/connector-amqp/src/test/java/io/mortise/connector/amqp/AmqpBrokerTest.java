@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.AMQP.BasicProperties;
+import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.connector.testing.ConnectorBroker;
@@ -91,6 +92,45 @@ class AmqpBrokerTest {
 
             broker.publish("orders/v1.2", "milk");
             assertThat(awaitOne(out).getEnvelope().getRoutingKey()).isEqualTo("orders.v1%2E2");
+        }
+    }
+
+    @Test
+    void messagesOfTheBrokersOwnListenerKeepTheirPropertiesUnlessTheyHaveExpired()
+            throws Exception {
+        String out = RABBIT.queue(Map.of());
+        RABBIT.run(it -> it.queueBind(out, "amq.topic", "jobs.#"));
+        var sent =
+                new BasicProperties.Builder()
+                        .contentEncoding("gzip")
+                        .messageId("m1")
+                        .priority(3)
+                        .expiration("3600000")
+                        .headers(Map.of("weight", 3000, "via", List.of(7)))
+                        .build();
+        try (var broker = ConnectorBroker.start(data, PLUGIN, "protocol-amqp")) {
+            broker.topic("jobs", 1);
+            var factory = new ConnectionFactory();
+            factory.setHost("127.0.0.1");
+            factory.setPort(broker.broker().port("amqp"));
+            try (var connection = factory.newConnection();
+                    var channel = connection.createChannel()) {
+                channel.confirmSelect();
+                channel.basicPublish(
+                        "amq.topic", "jobs.a", sent.builder().expiration("0").build(), new byte[1]);
+                channel.basicPublish("amq.topic", "jobs.b", sent, new byte[1]);
+                channel.waitForConfirmsOrDie();
+            }
+            broker.connector("out", PLUGIN, "jobs", json());
+
+            GetResponse job = awaitOne(out);
+            assertThat(job.getEnvelope().getRoutingKey()).isEqualTo("jobs.b");
+            assertThat(job.getProps())
+                    .extracting("contentEncoding", "messageId", "priority")
+                    .containsExactly("gzip", "m1", 3);
+            assertThat(Long.parseLong(job.getProps().getExpiration()))
+                    .isBetween(3_000_000L, 3_600_000L);
+            assertThat(job.getProps().getHeaders()).isEqualTo(sent.getHeaders());
         }
     }
 

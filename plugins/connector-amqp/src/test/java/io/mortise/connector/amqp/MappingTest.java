@@ -86,7 +86,7 @@ class MappingTest {
                         "user.content-type=true",
                         "void=",
                         "x-death=[{\"count\":2,\"time\":\"1970-01-01T00:00:00Z\"}]");
-        assertThat(PropertyMapping.properties(record(headers)).getHeaders())
+        assertThat(PropertyMapping.properties(record(headers), 0).getHeaders())
                 .containsOnlyKeys(table.keySet());
     }
 
@@ -97,14 +97,14 @@ class MappingTest {
                         new Header("correlation-id", new byte[] {-1}),
                         new Header("amqp.expiration", "-1".getBytes(UTF_8)),
                         new Header("reply-to", new byte[256]));
-        assertThat(PropertyMapping.properties(record(headers)).getHeaders())
+        assertThat(PropertyMapping.properties(record(headers), 0).getHeaders())
                 .containsOnlyKeys("correlation-id", "amqp.expiration", "reply-to");
     }
 
     @Test
     void headersBeyondAFrameDoNotFit() {
         SinkRecord record = record(List.of(new Header("h", new byte[5_000])));
-        assertThatThrownBy(() -> new Publication(record, new Destination("", "q"), 4_096))
+        assertThatThrownBy(() -> new Publication(record, new Destination("", "q"), 4_096, 0))
                 .hasMessageContaining("frame_max");
     }
 

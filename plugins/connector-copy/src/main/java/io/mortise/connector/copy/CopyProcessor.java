@@ -45,6 +45,11 @@ final class CopyProcessor implements ProcessorConnector {
     }
 
     @Override
+    public boolean forwardsMessages(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         Output output = context.output();
         String topic = context.settings().text(OUTPUT);

@@ -47,6 +47,31 @@ class CopyProcessorTest extends ProcessorConnectorTck {
     }
 
     @Test
+    void keepsTheExpiryAndSkipsExpiredMessages(@TempDir Path data) throws Exception {
+        try (var broker = ConnectorBroker.start(data, "connector-copy")) {
+            broker.topic("valve", 1);
+            broker.topic("copied", 1);
+            broker.publishExpiring("valve/a", "stale", 0);
+            broker.publishExpiring("valve/b", "open", 3_600);
+
+            var copy =
+                    broker.receive(
+                                    "copied/#",
+                                    1,
+                                    () ->
+                                            broker.connector(
+                                                    "c",
+                                                    "connector-copy",
+                                                    "valve",
+                                                    "{\"output.topic\": \"copied\"}"))
+                            .getFirst();
+
+            assertThat(copy.getMessageExpiryInterval().orElseThrow()).isBetween(3_000L, 3_600L);
+            assertThat(broker.read("copied", 1)).map(ConsumerRecord::value).containsExactly("open");
+        }
+    }
+
+    @Test
     void separatesValidFromInvalidMessages(@TempDir Path data) throws Exception {
         try (var broker = ConnectorBroker.start(data, "connector-copy", "formats")) {
             broker.topic("factory", 1);

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the consumed records whose batches a Mortise source has built, and whose {@code m.*}
@@ -38,17 +39,27 @@ final class BrokerBuiltRecords {
     /** A record's headers are the only part of it that a deserializer sees. */
     private final Set<Headers> found = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    private final Predicate<Headers> wanted;
     private @Nullable Object buffer;
+
+    /** Looks only for the records whose headers pass a test. */
+    BrokerBuiltRecords(Predicate<Headers> wanted) {
+        this.wanted = wanted;
+    }
+
+    private boolean isCurrentBatchBuilt() {
+        Object batch = get(currentBatch, get(currentFetch, buffer));
+        return batchBytes.getDeclaringClass().isInstance(batch)
+                && (((ByteBuffer) get(batchBytes, batch)).getShort(ATTRIBUTES_INDEX)
+                                & BatchHeader.BROKER_BUILT)
+                        != 0;
+    }
 
     /** Copies a key or value, and notes its record. A broker builds no record that lacks both. */
     class Deserializer extends ByteArrayDeserializer {
         @Override
         public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
-            Object batch = get(currentBatch, get(currentFetch, buffer));
-            if (batchBytes.getDeclaringClass().isInstance(batch)
-                    && (((ByteBuffer) get(batchBytes, batch)).getShort(ATTRIBUTES_INDEX)
-                                    & BatchHeader.BROKER_BUILT)
-                            != 0) {
+            if (wanted.test(headers) && isCurrentBatchBuilt()) {
                 found.add(headers);
             }
             return super.deserialize(topic, headers, data);

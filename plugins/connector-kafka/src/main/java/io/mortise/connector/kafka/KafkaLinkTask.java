@@ -50,7 +50,7 @@ final class KafkaLinkTask implements LinkTask {
     private static final String NO_EPOCH = "-1";
 
     private final Settings settings;
-    private final BrokerBuiltRecords built = new BrokerBuiltRecords();
+    private final BrokerBuiltRecords built = new BrokerBuiltRecords(_ -> true);
     private final MetadataWatch watch = new MetadataWatch(built);
     private final Map<TopicPartition, Cursor> cursors = new HashMap<>();
     private final Map<String, RemoteTopic> topics = new HashMap<>();

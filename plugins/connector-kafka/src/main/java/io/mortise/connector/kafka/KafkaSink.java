@@ -130,6 +130,11 @@ final class KafkaSink implements SinkConnector {
     }
 
     @Override
+    public boolean forwardsMessages(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new KafkaSinkTask(context);
     }

@@ -4,6 +4,7 @@ package io.mortise.connector.kafka;
 
 import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.InputGap;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -12,6 +13,7 @@ import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
 
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
@@ -27,7 +29,6 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,11 @@ final class KafkaSourceTask implements SourceTask {
     private static final int NO_EPOCH = -1;
 
     private final TaskContext context;
+
+    /** The polled records to which a Mortise broker has given a lifetime. */
+    private final BrokerBuiltRecords built =
+            new BrokerBuiltRecords(it -> it.lastHeader(HeaderNames.EXPIRY) != null);
+
     private final Settings settings;
     private final Pattern pattern;
     private final boolean samePartition;
@@ -152,9 +158,9 @@ final class KafkaSourceTask implements SourceTask {
         config.put("enable.auto.commit", false);
         config.put("auto.offset.reset", "none");
         config.put(AnswerLimit.FETCH_BYTES, fetchLimit.bytes());
-        consumer =
-                new KafkaConsumer<>(
-                        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        config.put("group.protocol", "classic"); // See BrokerBuiltRecords. No group is joined.
+        consumer = new KafkaConsumer<>(config, built.new Deserializer(), built.new Deserializer());
+        built.observe(consumer);
         discoverPartitions(atTheirEnd);
         fetchLimit.begin(receivedBytes(), completedFetches());
     }
@@ -340,6 +346,7 @@ final class KafkaSourceTask implements SourceTask {
         } finally {
             ConsumerRecords<byte[], byte[]> polled = polls.result();
             polled.nextOffsets().forEach((it, end) -> select(it, polled.records(it), end, records));
+            built.clear();
         }
     }
 
@@ -387,7 +394,9 @@ final class KafkaSourceTask implements SourceTask {
         SourcePosition unreported = polled.isEmpty() ? move(from, last) : null;
         for (ConsumerRecord<byte[], byte[]> record : polled) {
             List<Header> headers = new ArrayList<>();
-            record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
+            for (var header : record.headers()) {
+                headers.add(NullHeaders.of(header.key(), header.value()));
+            }
             unreported =
                     move(
                             from,
@@ -396,6 +405,11 @@ final class KafkaSourceTask implements SourceTask {
                                     : last.movedTo(record.offset() + 1, record.leaderEpoch()));
             if (bridge.wouldReturn(headers, destination)) {
                 continue;
+            }
+            if (built.contains(record)) {
+                headers =
+                        MessageDeadline.with(
+                                headers, MessageDeadline.ofLifetime(headers, record.timestamp()));
             }
             if (maxAgeMillis > 0 && record.timestamp() >= 0 && record.timestamp() < oldest) {
                 expired++;

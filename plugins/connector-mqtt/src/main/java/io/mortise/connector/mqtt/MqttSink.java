@@ -88,6 +88,11 @@ final class MqttSink implements SinkConnector {
     }
 
     @Override
+    public boolean forwardsMessages(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new MqttSinkTask(context);
     }

@@ -3,6 +3,7 @@
 package io.mortise.connector.mqtt;
 
 import io.mortise.mapping.Bridge;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
@@ -13,6 +14,7 @@ import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.runtime.Clock;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
@@ -42,7 +44,10 @@ final class MqttSinkTask implements SinkTask {
      */
     private static final Set<Integer> REJECTION_CODES = Set.of(0x87, 0x90, 0x95, 0x99);
 
+    private static final long MAX_EXPIRY_SECONDS = Integer.MAX_VALUE;
+
     private final Settings settings;
+    private final Clock clock;
     private final String clientId;
     private final boolean tolerant;
     private final Bridge bridge;
@@ -61,6 +66,7 @@ final class MqttSinkTask implements SinkTask {
 
     MqttSinkTask(TaskContext context) {
         settings = context.settings();
+        clock = context.plugin().clock();
         clientId = Remote.clientId(context);
         bridge = Bridge.ofSink(context, settings.text("url"));
         tolerant = settings.text("errors.tolerance").equals("all");
@@ -97,7 +103,8 @@ final class MqttSinkTask implements SinkTask {
             for (SinkRecord record : records) {
                 current = record;
                 String topic = topic(record);
-                if (bridge.wouldReturn(record.headers(), topic)) {
+                if (bridge.wouldReturn(record.headers(), topic)
+                        || MessageDeadline.of(record.headers()) <= clock.wallMillis()) {
                     continue;
                 }
                 String why = fault(record, topic);
@@ -216,13 +223,19 @@ final class MqttSinkTask implements SinkTask {
     private MqttMessage message(SinkRecord record) {
         var message = new MqttMessage(record.value() == null ? new byte[0] : record.value());
         message.setQos(Integer.parseInt(settings.text(Remote.QOS)));
-        List<Header> headers = new ArrayList<>(record.headers());
+        List<Header> headers = MessageDeadline.without(record.headers());
         boolean retained =
                 settings.flag(Remote.RETAIN)
                         && headers.removeIf(it -> it.name().equals(HeaderNames.RETAINED));
         message.setRetained(retained && retainAvailable);
         headers = bridge.mark(headers, Address.mqttTopic(record.topic(), record.key()));
         message.setProperties(PropertyMapping.properties(headers, UnsupportedHeaders.of(settings)));
+        long deadline = MessageDeadline.of(record.headers());
+        if (deadline != MessageDeadline.NONE) {
+            long seconds = Math.ceilDiv(deadline - clock.wallMillis(), 1_000L);
+            message.getProperties()
+                    .setMessageExpiryInterval(Math.clamp(seconds, 1L, MAX_EXPIRY_SECONDS));
+        }
         return message;
     }
 

@@ -5,12 +5,14 @@ package io.mortise.connector.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.mapping.Bridge;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.runtime.Clock;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
@@ -44,6 +46,7 @@ final class MqttSourceTask implements SourceTask {
     private static final int QOS = 1;
 
     private final Settings settings;
+    private final Clock clock;
     private final String shareName;
     private final String clientId;
     private final Bridge bridge;
@@ -53,15 +56,26 @@ final class MqttSourceTask implements SourceTask {
     private final List<Arrived> polled = new ArrayList<>();
     private @Nullable Connection connection;
 
-    private record Arrived(String topic, MqttMessage message) {
+    private record Arrived(String topic, MqttMessage message, long arrivalMillis) {
         /** Returns the share of the queue's bytes. A larger message takes the whole queue. */
         int bytes() {
             return Math.min(message.getPayload().length, MAX_QUEUED_BYTES);
+        }
+
+        long deadline() {
+            MqttProperties properties = message.getProperties();
+            Long seconds = properties == null ? null : properties.getMessageExpiryInterval();
+            // The client library reads the unsigned interval as a signed number.
+            return seconds == null
+                    ? MessageDeadline.NONE
+                    : arrivalMillis
+                            + TimeUnit.SECONDS.toMillis(Integer.toUnsignedLong(seconds.intValue()));
         }
     }
 
     MqttSourceTask(TaskContext context) {
         settings = context.settings();
+        clock = context.plugin().clock();
         shareName = Remote.name(context);
         shared = context.count() > 1;
         keepsRetainFlag = settings.has(Remote.RETAIN) ? settings.flag(Remote.RETAIN) : !shared;
@@ -161,7 +175,7 @@ final class MqttSourceTask implements SourceTask {
                 -1,
                 key == null ? null : key.getBytes(UTF_8),
                 arrived.message().getPayload(),
-                headers,
+                MessageDeadline.with(headers, arrived.deadline()),
                 null);
     }
 
@@ -210,7 +224,7 @@ final class MqttSourceTask implements SourceTask {
     }
 
     /** One client connection and the messages that it has received but that are not yet polled. */
-    private static final class Connection implements MqttCallback {
+    private final class Connection implements MqttCallback {
         final MqttAsyncClient client;
         final BlockingQueue<Arrived> arrived = new ArrayBlockingQueue<>(2 * MAX_MESSAGES);
         final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
@@ -224,7 +238,7 @@ final class MqttSourceTask implements SourceTask {
         /** Blocks while the queue is full, which applies backpressure to the remote broker. */
         @Override
         public void messageArrived(String topic, MqttMessage message) throws Exception {
-            var next = new Arrived(topic, message);
+            var next = new Arrived(topic, message, clock.wallMillis());
             while (!closed && !room.tryAcquire(next.bytes(), WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 Thread.onSpinWait();
             }

@@ -93,6 +93,30 @@ class RetainedBridgeTest {
     }
 
     @Test
+    void theExpiryCrossesInBothDirectionsAndExpiredMessagesStayBehind() throws Exception {
+        try (var old = new Mosquitto();
+                var broker = ConnectorBroker.start(data.resolve("sender"), PLUGIN);
+                var receiver = ConnectorBroker.start(data.resolve("receiver"), PLUGIN)) {
+            broker.topic("valve", 1);
+            broker.publishExpiring("valve/a", "stale", 1);
+            broker.publishExpiring("valve/b", "open", 3_600);
+            broker.publish("valve/c", "shut", true);
+            ConnectorBroker.await(
+                    () -> retained(broker.mqttPort()).size() == 2, () -> "nothing expires");
+
+            broker.connector("out", PLUGIN, "valve", settings(old, "sink", true));
+            awaitRetained(old.port(), Map.of("valve/b", "open", "valve/c", "shut"));
+            String source = "{\"type\": \"source\", \"url\": \"%s\", \"filter\": \"valve/#\"}";
+            receiver.connector("in", PLUGIN, "", source.formatted(old.url()));
+            awaitRetained(receiver.mqttPort(), Map.of("valve/b", "open", "valve/c", "shut"));
+
+            Mqtt5Publish open = receiver.receive("valve/b", 1, () -> {}).getFirst();
+            assertThat(open.getMessageExpiryInterval().orElseThrow()).isBetween(3_000L, 3_601L);
+            assertThat(open.getUserProperties().toString()).doesNotContain("expires");
+        }
+    }
+
+    @Test
     void noMessageIsRetainedIfTheSettingIsOff() throws Exception {
         try (var old = new Mosquitto();
                 var broker = ConnectorBroker.start(data, PLUGIN)) {

@@ -16,6 +16,7 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
@@ -225,9 +226,9 @@ public final class RecordView implements StoredMessage {
 
     private void loadOwnHeaders() {
         own.clear();
-        if (brokerBuilt && headerCount > 0) {
+        if (headerCount > 0) {
             headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
-            own.load(headerCursor);
+            own.load(headerCursor, brokerBuilt, timestampMillis);
         }
     }
 
@@ -514,7 +515,9 @@ public final class RecordView implements StoredMessage {
     }
 
     private List<Header> userHeaders() {
-        List<Header> read = recordHeaders();
+        // Each protocol shows the deadline as its own expiry, which a dead letter loses.
+        List<Header> read =
+                own.hasDeadline ? MessageDeadline.without(recordHeaders()) : recordHeaders();
         if (!keyInAddress) {
             read.add(new Header(KEY_PROPERTY, bytes(keyIndex, keyLength)));
         }

@@ -3,8 +3,14 @@
 
 package io.mortise.kernel.delivery.message;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.mortise.kernel.record.HeaderCursor;
+import io.mortise.spi.connector.MessageDeadline;
+import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 /**
  * The decoded values of the broker's reserved headers of a record ({@link
@@ -13,6 +19,9 @@ import io.netty.buffer.ByteBuf;
  */
 final class ReservedHeaders {
     private static final long MILLIS_PER_SECOND = 1000;
+
+    private static final ByteBuf DEADLINE =
+            Unpooled.wrappedBuffer(HeaderNames.DEADLINE.getBytes(US_ASCII));
 
     /** The number of reserved headers, including those that this class does not decode. */
     int count;
@@ -25,6 +34,9 @@ final class ReservedHeaders {
 
     /** The lifetime, or -1 if the message never expires. */
     long lifetimeMillis;
+
+    /** True if the lifetime is from {@link HeaderNames#DEADLINE}. */
+    boolean hasDeadline;
 
     /** The due time, or 0 if the message is due immediately. */
     long dueMillis;
@@ -46,6 +58,7 @@ final class ReservedHeaders {
         refused = false;
         copy = false;
         lifetimeMillis = -1;
+        hasDeadline = false;
         dueMillis = 0;
         priority = 0;
         originLength = -1;
@@ -68,14 +81,37 @@ final class ReservedHeaders {
         return lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
     }
 
-    /** Decodes the reserved headers among the cursor's remaining headers. */
-    void load(HeaderCursor headers) {
+    /**
+     * Decodes the reserved headers and the deadline among the cursor's remaining headers.
+     *
+     * @param brokerBuilt false to treat the reserved names as those of the client's own headers
+     */
+    void load(HeaderCursor headers, boolean brokerBuilt, long timestampMillis) {
+        long deadline = MessageDeadline.NONE;
         while (headers.next()) {
-            if (is(headers)) {
+            if (brokerBuilt && is(headers)) {
                 count++;
                 load(headers, (char) headers.buffer().getByte(headers.nameIndex() + 2));
+            } else if (isDeadline(headers)) {
+                deadline =
+                        MessageDeadline.parse(
+                                ByteBufUtil.getBytes(
+                                        headers.buffer(),
+                                        headers.valueIndex(),
+                                        Math.max(0, headers.valueLength())));
             }
         }
+        if (deadline != MessageDeadline.NONE && lifetimeMillis < 0) {
+            long startMillis = Math.max(timestampMillis, dueMillis);
+            lifetimeMillis = Math.max(deadline, startMillis) - startMillis;
+            hasDeadline = true;
+        }
+    }
+
+    private static boolean isDeadline(HeaderCursor header) {
+        int length = DEADLINE.capacity();
+        return header.nameLength() == length
+                && ByteBufUtil.equals(header.buffer(), header.nameIndex(), DEADLINE, 0, length);
     }
 
     private void load(HeaderCursor header, char kind) {

@@ -57,7 +57,7 @@ public final class SingleMessage {
         record.headers(headers);
         var reserved = new ReservedHeaders();
         reserved.clear();
-        reserved.load(headers);
+        reserved.load(headers, true, record.timestampMillis());
         return reserved.expiresAtMillis(record.timestampMillis());
     }
 

@@ -6,9 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
@@ -225,6 +227,46 @@ public final class ConnectorBroker implements AutoCloseable {
     }
 
     public void publish(String mqttTopic, String payload, boolean retain) {
+        mqtt().publishWith()
+                .topic(mqttTopic)
+                .retain(retain)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload(payload.getBytes(UTF_8))
+                .send();
+    }
+
+    /** Publishes a retained message with a Message Expiry Interval. */
+    public void publishExpiring(String mqttTopic, String payload, long seconds) {
+        mqtt().publishWith()
+                .topic(mqttTopic)
+                .retain(true)
+                .messageExpiryInterval(seconds)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload(payload.getBytes(UTF_8))
+                .send();
+    }
+
+    /**
+     * Returns what an MQTT subscriber receives while an action runs, up to a number of messages.
+     */
+    public List<Mqtt5Publish> receive(String filter, int count, Action action) throws Exception {
+        List<Mqtt5Publish> all = new ArrayList<>();
+        try (var received = mqtt().publishes(MqttGlobalPublishFilter.ALL)) {
+            mqtt().subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
+            action.run();
+            while (all.size() < count) {
+                all.add(received.receive(1, TimeUnit.MINUTES).orElseThrow());
+            }
+        }
+        return all;
+    }
+
+    /** A step of a test. */
+    public interface Action {
+        void run() throws Exception;
+    }
+
+    private Mqtt5BlockingClient mqtt() {
         Mqtt5BlockingClient open = mqtt;
         if (open == null) {
             open =
@@ -236,12 +278,7 @@ public final class ConnectorBroker implements AutoCloseable {
             open.connect();
             mqtt = open;
         }
-        open.publishWith()
-                .topic(mqttTopic)
-                .retain(retain)
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .payload(payload.getBytes(UTF_8))
-                .send();
+        return open;
     }
 
     /** Reads a topic from its start with a Kafka consumer until it has {@code count} records. */

@@ -413,9 +413,19 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
-                <artifactId>mortise-kernel</artifactId>
+                <artifactId>mortise-kernel-broker</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-broker</artifactId>
                 <version>${mortise.version}</version>
                 <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-roles</artifactId>
+                <version>${mortise.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>

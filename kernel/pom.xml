@@ -27,10 +27,12 @@
         <module>sessions</module>
         <module>metadata</module>
         <module>host</module>
-        <module>cluster</module>
         <module>security</module>
         <module>admin</module>
         <module>broker</module>
+        <module>cluster</module>
+        <module>roles</module>
+        <module>main</module>
     </modules>
 
     <dependencies>

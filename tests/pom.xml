@@ -38,7 +38,7 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel</artifactId>
+            <artifactId>mortise-kernel-broker</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>

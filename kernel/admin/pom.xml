@@ -28,7 +28,7 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-cluster</artifactId>
+            <artifactId>mortise-kernel-host</artifactId>
         </dependency>
         <dependency>
             <groupId>io.netty</groupId>

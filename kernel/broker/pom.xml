@@ -13,39 +13,14 @@
         <relativePath>../pom.xml</relativePath>
     </parent>
 
-    <artifactId>mortise-kernel</artifactId>
-    <name>Mortise kernel</name>
-    <description>Puts the broker together from the other modules of the kernel.</description>
+    <artifactId>mortise-kernel-broker</artifactId>
+    <name>Mortise kernel: broker</name>
+    <description>Assembles a single node from the lower modules of the kernel.</description>
 
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-admin</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-connectors</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-operations</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-remote</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-ingest</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-journal</artifactId>
-            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>io.netty</groupId>

@@ -23,6 +23,10 @@
             <artifactId>mortise-kernel-remote</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-roles</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>

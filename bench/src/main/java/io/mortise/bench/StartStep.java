@@ -5,14 +5,13 @@ package io.mortise.bench;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.metadata.LocalCarrier;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
-import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.metrics.ProcessMetrics;
 import io.mortise.kernel.plugin.SystemExports;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 
@@ -64,15 +63,7 @@ public final class StartStep {
         var scheduler = new VirtualThreadScheduler("mortise");
         var metrics = new BrokerMetrics();
         ProcessMetrics.register(metrics.kernel());
-        MetadataLog log =
-                MetadataCarriers.choose(
-                        config.metadata(),
-                        files,
-                        directory.clusterId(),
-                        node,
-                        scheduler,
-                        random,
-                        new SystemClock());
+        MetadataLog log = LocalCarrier.open(files);
         Metadata metadata = Metadata.open(log, scheduler, random);
         metadata.meter(metrics.kernel());
         metadata.nameCluster(directory.clusterId()).toCompletableFuture().join();

@@ -176,6 +176,25 @@ final class ArchitectureTest {
                                         .isEmpty());
     }
 
+    @Test
+    void onlyTheRolesImportTheCluster() throws IOException {
+        List<Path> others =
+                modulesOf(ROOT.resolve("kernel")).stream()
+                        .filter(it -> !it.endsWith("cluster") && !it.endsWith("roles"))
+                        .toList();
+        List<CompiledClass> classes = classesOf(others);
+        assertThat(classes).isNotEmpty();
+        assertThat(List.of("cluster.", "metadata.ratis.", "role."))
+                .allSatisfy(
+                        it ->
+                                assertThat(
+                                                Rules.libraryOnlyIn(
+                                                        "io.mortise.kernel." + it,
+                                                        Set.of(),
+                                                        classes))
+                                        .isEmpty());
+    }
+
     private static List<CompiledClass> kernelClasses() throws IOException {
         return classesOf(
                 rooms().stream()

@@ -192,7 +192,7 @@ class ClusterDiskTest {
                 .isPositive();
         cluster.start(damaged);
 
-        try (var log = new LogLines("io.mortise.kernel.broker.MemberSupervisor")) {
+        try (var log = new LogLines("io.mortise.kernel.role.MemberSupervisor")) {
             cluster.elect(
                     damaged,
                     () ->
@@ -268,7 +268,7 @@ class ClusterDiskTest {
             Files.delete(oldest.getFirst());
         }
 
-        try (var log = new LogLines("io.mortise.kernel.broker.MemberSupervisor")) {
+        try (var log = new LogLines("io.mortise.kernel.role.MemberSupervisor")) {
             cluster.start(damaged);
             log.await("because it repairs topic 'long'");
         }

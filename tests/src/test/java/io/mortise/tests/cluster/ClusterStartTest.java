@@ -99,7 +99,7 @@ class ClusterStartTest {
 
     @Test
     void aNodeWhosePortIsTakenGivesUpItsLeadership() throws Exception {
-        Logger supervisor = Logger.getLogger("io.mortise.kernel.broker.MemberSupervisor");
+        Logger supervisor = Logger.getLogger("io.mortise.kernel.role.MemberSupervisor");
         List<String> logged = new CopyOnWriteArrayList<>();
         supervisor.setFilter(record -> logged.add(record.getMessage()));
         var blocked = new AtomicInteger(-1);

@@ -196,7 +196,7 @@ class ReplicaRepairTest {
     }
 
     private static LogLines supervisorLog() {
-        return new LogLines("io.mortise.kernel.broker.MemberSupervisor");
+        return new LogLines("io.mortise.kernel.role.MemberSupervisor");
     }
 
     private final class BadDisk extends ForwardingFileLayer {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
-import io.mortise.kernel.node.NodeServices;
+import io.mortise.kernel.broker.NodeParts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ final class CompatibilityTest {
 
     /** Returns the OpenAPI document of a broker with all modules. */
     static JsonNode openApi() {
-        return new NodeServices().openApi().read();
+        return NodeParts.services().openApi().read();
     }
 
     @Test

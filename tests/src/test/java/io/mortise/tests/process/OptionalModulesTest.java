@@ -37,7 +37,7 @@ class OptionalModulesTest {
     @BeforeAll
     static void removeModules() throws IOException {
         minimal = BrokerProcess.copyWithoutCache(shared.resolve("minimal"));
-        for (String module : List.of("connectors", "remote")) {
+        for (String module : List.of("connectors", "remote", "roles", "cluster")) {
             Files.delete(
                     minimal.resolve(
                             "lib/kernel/mortise-kernel-"

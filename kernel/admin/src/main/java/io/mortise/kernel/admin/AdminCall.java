@@ -55,7 +55,7 @@ public final class AdminCall {
         this.idle = idle;
     }
 
-    Request request() {
+    public Request request() {
         return request;
     }
 

@@ -5,10 +5,10 @@
  * Bodies are JSON; a refusal is {@code {"reason": ..., "message": ...}}. The resource {@code
  * openapi.yaml} in this package describes its routes ({@code OpenApiTest}).
  *
- * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code cluster}, {@code config}, {@code
- * directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
- * partition.move}, {@code partition.settings}, {@code queue}, {@code quota}, {@code routing},
- * {@code runtime}, {@code security}, {@code session}, {@code topic}, {@code traffic}.
+ * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code config}, {@code directory},
+ * {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code partition.move},
+ * {@code partition.settings}, {@code queue}, {@code quota}, {@code routing}, {@code runtime},
+ * {@code security}, {@code session}, {@code topic}, {@code traffic}.
  *
  * <ul>
  *   <li>A user may do only what the rules allow ({@code AdminAccessTest}).

@@ -3,8 +3,8 @@
 /**
  * The supervision of clients: bans, the detection of flapping clients, events and packet traces.
  *
- * <p>Imports {@code cluster.peer}, {@code config}, {@code delivery}, {@code delivery.append},
- * {@code stream}, {@code listener}, {@code metadata}, {@code routing} and {@code runtime}.
+ * <p>Imports {@code config}, {@code delivery}, {@code delivery.append}, {@code listener}, {@code
+ * metadata}, {@code routing}, {@code runtime}, {@code stream}.
  *
  * <ul>
  *   <li>A ban applies from the moment at which it is committed, also after a restart, until it

@@ -6,7 +6,6 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.BackupRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicReaders;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.partition.LogHost;
@@ -37,7 +36,7 @@ import java.util.function.BooleanSupplier;
 public record ActiveNode(
         NodeCore core,
         String version,
-        @Nullable ClusterNode cluster,
+        @Nullable ClusterPeers cluster,
         LogHost logs,
         PartitionOptions partitions,
         BrokerTopics topics,

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.node;
 
-import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.mirror.Mirrors;
 import io.mortise.kernel.session.BorrowedSessions;
@@ -25,7 +24,6 @@ public record BrokerNode(
         DeliveryServices delivery,
         Mirrors mirrors,
         BorrowedSessions sessions,
-        PeerLink peers,
         List<Path> secretDirectories,
         boolean runsConnectors,
         BooleanSupplier serving) {}

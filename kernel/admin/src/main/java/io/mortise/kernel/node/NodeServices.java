@@ -16,15 +16,26 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The optional services of one opening of a node, in their order. Immutable. */
 public final class NodeServices {
-    private final List<NodeService> services =
-            ServiceLoader.load(NodeService.class, NodeService.class.getClassLoader()).stream()
-                    .filter(it -> !Features.installed().excludes(it.type()))
-                    .map(ServiceLoader.Provider::get)
-                    .sorted(Comparator.comparingInt(NodeService::order))
-                    .toList();
+    private final List<NodeService> services;
+
+    /** Creates the services that are registered for each of the given interfaces. */
+    public NodeServices(List<Class<? extends NodeService>> contracts) {
+        this.services =
+                contracts.stream()
+                        .flatMap(NodeServices::load)
+                        .sorted(Comparator.comparingInt(NodeService::order))
+                        .toList();
+    }
+
+    private static Stream<NodeService> load(Class<? extends NodeService> contract) {
+        return ServiceLoader.load(contract, contract.getClassLoader()).stream()
+                .filter(it -> !Features.installed().excludes(it.type()))
+                .map(ServiceLoader.Provider::get);
+    }
 
     public List<NodeService> all() {
         return services;

@@ -3,7 +3,6 @@
 package io.mortise.kernel.node;
 
 import io.mortise.kernel.backup.BackupSummary;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.plugin.PluginHost;
@@ -34,7 +33,7 @@ public interface RemoteService extends NodeService {
     long seenEpoch();
 
     /** Returns true if the cluster has claimed the store since this node was opened. */
-    boolean isClaimedSinceStart(ClusterNode cluster);
+    boolean isClaimedSinceStart(ClusterPeers cluster);
 
     /**
      * Downloads the newest backup without a running node. Blocks.

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.node;
 
-import io.mortise.kernel.cluster.ClusterDefinitions;
+import io.mortise.kernel.metadata.ClusterEntries;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
@@ -32,7 +32,7 @@ public final class RestoreMark {
 
     /** Returns the records that set the mark and detach the data from any earlier cluster. */
     public static List<MetadataRecord> records(MetadataImage image, int leaderEpoch) {
-        List<MetadataRecord> records = new ArrayList<>(ClusterDefinitions.removal(image));
+        List<MetadataRecord> records = new ArrayList<>(ClusterEntries.removal(image));
         records.add(new DefinitionPut(OWNER, NAME, Integer.toString(leaderEpoch)));
         return records;
     }

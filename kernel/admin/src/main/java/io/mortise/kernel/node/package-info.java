@@ -4,11 +4,10 @@
  * The contract between a node and its optional services, which are modules that the rest of the
  * kernel does not import.
  *
- * <p>Imports {@code admin}, {@code backup}, {@code cluster}, {@code cluster.peer}, {@code config},
- * {@code delivery}, {@code held}, {@code stream}, {@code listener}, {@code metadata}, {@code
- * metrics}, {@code mirror}, {@code partition}, {@code partition.settings}, {@code plugin}, {@code
- * position}, {@code queue}, {@code quota}, {@code runtime}, {@code session}, {@code topic}, {@code
- * traffic}.
+ * <p>Imports {@code admin}, {@code backup}, {@code config}, {@code delivery}, {@code held}, {@code
+ * listener}, {@code metadata}, {@code metrics}, {@code mirror}, {@code partition}, {@code
+ * partition.move}, {@code partition.settings}, {@code plugin}, {@code position}, {@code queue},
+ * {@code quota}, {@code runtime}, {@code session}, {@code stream}, {@code topic}, {@code traffic}.
  *
  * <ul>
  *   <li>A broker without an optional module serves all protocols, and refuses data that needs the

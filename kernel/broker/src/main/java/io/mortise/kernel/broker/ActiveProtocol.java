@@ -18,7 +18,7 @@ import io.mortise.spi.protocol.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /** A protocol with the listeners that it opened. */
-record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration running)
+public record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration running)
         implements ActivePlugin, Predecessor {
     /** After the drain, connections may linger for this fraction of its timeout. */
     private static final int LINGER_DIVISOR = 4;
@@ -27,7 +27,7 @@ record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration
      * Opens the listener scope of a protocol's run, on the event loops of its predecessor if it has
      * one.
      */
-    static PluginListeners openListeners(
+    public static PluginListeners openListeners(
             Listeners all,
             PluginScope scope,
             int loops,

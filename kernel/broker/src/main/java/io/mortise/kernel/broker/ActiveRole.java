@@ -2,15 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.client.ClientSupervisor;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.ClusterPeers;
+import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +23,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The steps of {@link ActiveServices} that differ between a single node and an elected member. */
-interface ActiveRole {
-    /** Returns the membership for status queries, or null on a single node. */
-    @Nullable ClusterNode cluster();
+public interface ActiveRole {
+    /** Returns the view of the other nodes, or null on a single node. */
+    @Nullable ClusterPeers peers();
 
-    /** Returns the name of the metadata's carrier. */
-    String carrier();
+    /** Adds the routes below {@code /cluster}. */
+    void addClusterRoutes(AdminRouter router, Broker broker);
+
+    /** Activates an optional service. */
+    void activate(NodeService service, ActiveNode active) throws IOException;
 
     BrokerSecurity openSecurity();
 

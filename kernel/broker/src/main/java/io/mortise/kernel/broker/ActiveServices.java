@@ -7,7 +7,6 @@ import io.mortise.kernel.admin.AdminRole;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.BackupRoutes;
 import io.mortise.kernel.admin.BanRoutes;
-import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.GroupReaders;
 import io.mortise.kernel.admin.QueueReaders;
 import io.mortise.kernel.admin.RunningProtocols;
@@ -24,8 +23,6 @@ import io.mortise.kernel.admin.TraceRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.client.ClientSupervisor;
-import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClientsConfig;
 import io.mortise.kernel.control.ControlServer;
@@ -40,6 +37,7 @@ import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.LoadService;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.NodeServices;
@@ -203,7 +201,7 @@ final class ActiveServices {
         var users = new MetadataUsers(metadata);
         NodeParts.registerAuthenticators(node.core(), security);
         plugins.start(EnumSet.of(PluginKind.AUTH));
-        closings.push(new UsersFileActivation(node, security, role.cluster()).start());
+        closings.push(new UsersFileActivation(node, security, role.peers()).start());
         AdministratorImport.run(options.conf(), metadata, security, random);
         users.warnOfDuplicates();
         refuseUnsafeListeners();
@@ -281,7 +279,7 @@ final class ActiveServices {
                         TracerActivator.open(environment, plugins),
                         memory,
                         quotas,
-                        role.cluster());
+                        role.peers());
         broker = self;
         var requests = new PluginRequests(plugins);
         ConsoleAccess access = role.openConsole(security);
@@ -295,7 +293,7 @@ final class ActiveServices {
                 new ActiveNode(
                         node.core(),
                         BrokerLifecycle.version(),
-                        role.cluster(),
+                        role.peers(),
                         logs,
                         options.partitions(),
                         topics,
@@ -315,7 +313,7 @@ final class ActiveServices {
                         this::backupSource,
                         options.secretDirectories());
         for (NodeService service : node.core().services().all()) {
-            service.activate(active);
+            role.activate(service, active);
         }
         backlogs.include(readers);
         LoadService load = node.core().services().find(LoadService.class);
@@ -438,7 +436,7 @@ final class ActiveServices {
         AdminRouter router =
                 access.newRouter(
                         new AdminRole.Active(
-                                directory.nodeId(), role.cluster() != null, readiness::health));
+                                directory.nodeId(), role.peers() != null, readiness::health));
         router.mount(requests);
         var rules = new AccessRules(metadata);
         var warnings =
@@ -448,16 +446,15 @@ final class ActiveServices {
                         options.importsDefinitions());
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
 
-        ClusterRoutes.add(
-                router, self, metadata, role.carrier(), BrokerLifecycle.version(), role.cluster());
+        role.addClusterRoutes(router, self);
         StorageRoutes.add(router, logs, node.topicNames(), disks::usage, () -> false);
-        ClusterNode member = role.cluster();
+        ClusterPeers member = role.peers();
         TopicMoveRoutes.add(
                 router,
                 topics,
                 logs,
                 directory.nodeId(),
-                member == null ? (_, _) -> Map.of() : new MemberStorage(member)::progress);
+                member == null ? (_, _) -> Map.of() : member::moveProgress);
         BackupRoutes.add(router, () -> backupSource());
         return router;
     }

@@ -22,33 +22,33 @@ import java.util.concurrent.CompletableFuture;
  * close actions on a stack, so a failed start and a clean stop use the same shutdown path. One
  * thread at a time opens and closes.
  */
-abstract class BrokerLifecycle implements OpenNode {
-    final Closings closings = new Closings();
+public abstract class BrokerLifecycle implements OpenNode {
+    protected final Closings closings = new Closings();
 
     private volatile @Nullable ActiveServices active;
 
-    abstract NodeComponents node();
+    public abstract NodeComponents node();
 
     /** Starts serving clients. If this fails, the caller must close the node. */
-    final void serve(ActiveRole role) throws IOException, InterruptedException {
+    protected final void serve(ActiveRole role) throws IOException, InterruptedException {
         var services = new ActiveServices(node(), role);
         active = services;
         services.start();
     }
 
-    final boolean isPassive() {
+    protected final boolean isPassive() {
         return active == null;
     }
 
     /** Returns a future that completes when every log has been opened or has failed to open. */
-    CompletableFuture<Void> logsOpened() {
+    public CompletableFuture<Void> logsOpened() {
         return CompletableFuture.allOf(
                 node().topics().all().stream()
                         .map(BrokerTopic::opened)
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    final void requireNoRecovery() throws IOException {
+    protected final void requireNoRecovery() throws IOException {
         DiskFileLayer files = node().core().files();
         if (files.exists(DataDirectory.RECOVERING)) {
             throw new RefusedException(
@@ -104,7 +104,7 @@ abstract class BrokerLifecycle implements OpenNode {
         closings.close();
     }
 
-    static String version() {
+    public static String version() {
         String version = BrokerLifecycle.class.getPackage().getImplementationVersion();
         return version == null ? "unreleased" : version;
     }

@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.config.BrokerConfig;
-import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
@@ -46,9 +44,9 @@ import java.util.stream.Stream;
  * @param aroundLogs wraps the file layer of each log directory
  * @param heap the heap whose live data limits new state
  * @param clock the source of time
- * @param warmUp the broker's part in a {@link WarmUp}
+ * @param warmUp the broker's part in a member's warm-up
  */
-record BrokerOptions(
+public record BrokerOptions(
         Path data,
         RelativePaths paths,
         Path keys,
@@ -63,12 +61,12 @@ record BrokerOptions(
         Heap heap,
         Clock clock,
         WarmUpPart warmUp) {
-    BrokerOptions {
+    public BrokerOptions {
         ports = Map.copyOf(ports);
     }
 
     /** Returns the options of a scratch broker, which has only the plugins that it is lent. */
-    static BrokerOptions ofScratchBroker(Path data, BrokerConfig config, Clock clock) {
+    public static BrokerOptions ofScratchBroker(Path data, BrokerConfig config, Clock clock) {
         return new BrokerOptions(
                 data,
                 new RelativePaths(data, null),
@@ -95,7 +93,7 @@ record BrokerOptions(
      * Refuses an authoritative users.yaml that is missing or empty. It would remove all users and
      * rules, and a broker without any allows everything. Also refuses secrets that are exposed.
      */
-    void checkUsersFile(@Nullable UsersFile file) {
+    public void checkUsersFile(@Nullable UsersFile file) {
         boolean empty = file == null || (file.users().isEmpty() && file.rules().isEmpty());
         if (empty && config.usersFileMode() == UsersFileMode.AUTHORITATIVE) {
             throw new RefusedException(
@@ -137,18 +135,8 @@ record BrokerOptions(
         }
     }
 
-    /**
-     * Reads the key of the cluster. Returns null if none is configured.
-     *
-     * @throws RefusedException if the file is unreadable or invalid
-     */
-    @Nullable ClusterKey clusterKey() {
-        ClusterConfig cluster = config.cluster();
-        String name = cluster == null ? null : cluster.key();
-        return name == null ? null : ClusterKey.load(confDirectory().resolve(name));
-    }
-
-    private Path confDirectory() {
+    /** Returns the directory against which the names of key and secret files are resolved. */
+    public Path confDirectory() {
         return conf == null ? paths.home().resolve("conf") : conf.path();
     }
 
@@ -199,7 +187,7 @@ record BrokerOptions(
     }
 
     /** Returns the folders with the secrets that connector settings may refer to. */
-    List<Path> secretDirectories() {
+    public List<Path> secretDirectories() {
         List<String> configured = config.connectors().secretDirectories();
         return configured.isEmpty()
                 ? List.of(confDirectory().resolve("secrets").toAbsolutePath().normalize())

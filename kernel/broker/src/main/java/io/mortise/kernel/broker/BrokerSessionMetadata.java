@@ -13,7 +13,7 @@ import io.mortise.spi.security.Principal;
 import java.util.List;
 
 /** Gives the sessions their view of the broker's users, rules and quotas. */
-record BrokerSessionMetadata(BrokerSecurity security, TenantQuotas quotas)
+public record BrokerSessionMetadata(BrokerSecurity security, TenantQuotas quotas)
         implements SessionMetadata {
     @Override
     public List<AccessRule> readRules(Principal user) {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * The sessions, queues, positions and held messages of a node. They write nothing and show no
  * gauges before {@link #activate}, so a passive member can create them and load their logs.
  */
-final class ClientState {
+public final class ClientState {
     /** The transaction timeout of connectors, which equals the default of Kafka's producer. */
     private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -50,7 +50,7 @@ final class ClientState {
      * @param logged the delivery services without a store for held messages
      * @param index the result of {@link #openIndex}
      */
-    ClientState(
+    public ClientState(
             NodeComponents node,
             BrokerSecurity security,
             TenantQuotas quotas,
@@ -77,7 +77,10 @@ final class ClientState {
                                 logged, transactions::producerId, heldLimits, metrics),
                         BrokerHeldMessages::close);
         this.services = logged.with(held);
-        this.queues = closings.add(new QueueRegistry(services, metrics), QueueRegistry::close);
+        this.queues =
+                closings.add(
+                        new QueueRegistry(services, metrics, node.options().config().eventLoops()),
+                        QueueRegistry::close);
         this.sessions =
                 closings.add(
                         new SessionRegistry(
@@ -91,12 +94,12 @@ final class ClientState {
     }
 
     /** Opens the session index, or returns null if sessions stay in memory. */
-    static @Nullable KeyValueSpace openIndex(NodeComponents node) throws IOException {
+    public static @Nullable KeyValueSpace openIndex(NodeComponents node) throws IOException {
         String engine = node.options().stateIndex();
         return engine.isEmpty() ? null : node.logs().openSpace(engine, "sessions");
     }
 
-    List<StateLog<?>> stateLogs() {
+    public List<StateLog<?>> stateLogs() {
         List<StateLog<?>> logs = new ArrayList<>(sessions.stateLogs());
         logs.add(queues.stateLog());
         logs.add(positions.stateLog());
@@ -120,7 +123,7 @@ final class ClientState {
         return quotas;
     }
 
-    DeliveryServices services() {
+    public DeliveryServices services() {
         return services;
     }
 

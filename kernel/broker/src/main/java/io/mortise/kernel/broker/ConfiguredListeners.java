@@ -30,7 +30,7 @@ import java.util.TreeSet;
  *
  * @param configured may be newer than the configuration in {@code options}
  */
-record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
+public record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
     /**
      * The default ports of the shipped plugins, for {@link #check} and {@link #plannedEndpoints}. A
      * plugin reports its own default only when it is started.
@@ -76,7 +76,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
      *
      * @throws io.mortise.spi.RefusedException for the first error
      */
-    void check() {
+    public void check() {
         Map<String, ListenerConfig> all = new LinkedHashMap<>();
         written().forEach(it -> all.put(it.protocol(), configured.listener(it.protocol())));
         written().forEach(it -> all.put(it.name(), it));
@@ -96,7 +96,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
      * Returns the addresses that this node will advertise when it serves clients, ordered by
      * listener name. A listener is omitted if its port is not known before it opens. May block.
      */
-    List<Endpoint> plannedEndpoints() {
+    public List<Endpoint> plannedEndpoints() {
         var names = new TreeSet<>(USUAL_PORTS.keySet());
         names.addAll(configured.listeners().keySet());
         return names.stream()

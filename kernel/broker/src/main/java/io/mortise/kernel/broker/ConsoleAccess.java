@@ -44,7 +44,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  * Tracks whether the web console is served and at which URL, and holds the parts of the admin API
  * that outlast a member's activation: the logins and the audit log. Thread-safe.
  */
-final class ConsoleAccess {
+public final class ConsoleAccess {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleAccess.class);
     private static final String TOKEN_FILE = "admin.token";
     private static final List<String> THIS_MACHINE = List.of("127.0.0.1", "0.0.0.0", "::");
@@ -59,7 +59,8 @@ final class ConsoleAccess {
     private final NodeCore node;
     private final AdminServices services;
 
-    ConsoleAccess(NodeCore node, BrokerSecurity security, CurrentConfig config) throws IOException {
+    public ConsoleAccess(NodeCore node, BrokerSecurity security, CurrentConfig config)
+            throws IOException {
         DiskFileLayer data = node.files();
         PluginEnvironment environment = node.environment();
         this.node = node;
@@ -84,7 +85,7 @@ final class ConsoleAccess {
     }
 
     /** Creates the router of a role, with the node routes of the optional services. */
-    AdminRouter newRouter(AdminRole role) throws IOException {
+    public AdminRouter newRouter(AdminRole role) throws IOException {
         var router = new AdminRouter(services, role);
         for (NodeService service : node.services().all()) {
             service.addNodeRoutes(node, router);
@@ -92,7 +93,7 @@ final class ConsoleAccess {
         return router;
     }
 
-    AdminLogins logins() {
+    public AdminLogins logins() {
         return logins;
     }
 
@@ -100,12 +101,12 @@ final class ConsoleAccess {
      * Registers the console's pages. During a live upgrade two sets are registered, and the newer
      * is served.
      */
-    Registration serve(Pages offered) {
+    public Registration serve(Pages offered) {
         pages.addFirst(offered);
         return () -> pages.remove(offered);
     }
 
-    @Nullable Pages pages() {
+    public @Nullable Pages pages() {
         return pages.peekFirst();
     }
 
@@ -113,7 +114,7 @@ final class ConsoleAccess {
      * Logs the console's URL. A login link goes only to a terminal, because anyone who reads it can
      * use it.
      */
-    void announce() {
+    public void announce() {
         String url = url();
         if (url != null && !(offersLink() && Terminal.print(this::noticeWithLink))) {
             LOG.info(noticeWithoutLink(url));

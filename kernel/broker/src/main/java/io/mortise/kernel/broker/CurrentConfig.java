@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * these are the settings that were read first. A plugin that starts later gets the file's current
  * contents, so a changed setting needs no broker restart. Thread-safe.
  */
-final class CurrentConfig {
+public final class CurrentConfig {
     private final BrokerOptions options;
     private volatile boolean started;
     private volatile Consumer<BrokerConfig> observer = _ -> {};
@@ -70,7 +70,7 @@ final class CurrentConfig {
     }
 
     /** Reads users.yaml again. If the file is now invalid, returns the version read at startup. */
-    @Nullable UsersFile users() {
+    public @Nullable UsersFile users() {
         try {
             return options.conf() == null ? options.users() : options.conf().users();
         } catch (ConfigException invalid) {

@@ -33,11 +33,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * A complete broker inside this process. By default it runs the plugins of the class path, listens
@@ -56,25 +54,10 @@ import java.util.function.Supplier;
 public final class EmbeddedBroker implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(60);
 
-    private final Supplier<OpenNode> lifecycle;
-    private final Runnable stop;
-    private final CompletionStage<Void> terminated;
+    private final RunningNode node;
 
-    private EmbeddedBroker(OpenNode single) {
-        var closed = new CompletableFuture<Void>();
-        this.lifecycle = () -> single;
-        this.stop =
-                () -> {
-                    single.close();
-                    closed.complete(null);
-                };
-        this.terminated = closed;
-    }
-
-    private EmbeddedBroker(MemberSupervisor member) {
-        this.lifecycle = member::current;
-        this.stop = member::close;
-        this.terminated = member.terminated();
+    private EmbeddedBroker(RunningNode node) {
+        this.node = node;
     }
 
     /**
@@ -98,7 +81,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      * Returns true if this node serves clients, and every protocol that has not failed is ready.
      */
     public boolean isActive() {
-        return lifecycle.get().isReady();
+        return node.current().isReady();
     }
 
     /**
@@ -106,17 +89,17 @@ public final class EmbeddedBroker implements AutoCloseable {
      * stops by itself, usually with a {@link io.mortise.spi.RefusedException} that names the cause.
      */
     public CompletionStage<Void> terminated() {
-        return terminated;
+        return node.terminated();
     }
 
     /** Returns the broker as plugins see it. */
     public Broker broker() {
-        return lifecycle.get().broker();
+        return node.current().broker();
     }
 
     /** Returns the admin API that the command line and HTTP use. */
     public Administration administration() {
-        return lifecycle.get().administration();
+        return node.current().administration();
     }
 
     /**
@@ -124,29 +107,29 @@ public final class EmbeddedBroker implements AutoCloseable {
      * includes a login link, unless there is an administrator, so do not log it.
      */
     public @Nullable String consoleNotice() {
-        return lifecycle.get().console().notice();
+        return node.current().console().notice();
     }
 
     /**
      * Logs the console's URL, or prints {@link #consoleNotice} to the terminal if it has a link.
      */
     public void announceConsole() {
-        lifecycle.get().console().announce();
+        node.current().console().announce();
     }
 
     /** Returns the plugin host. */
     public PluginHost plugins() {
-        return lifecycle.get().plugins();
+        return node.current().plugins();
     }
 
     /** Returns false if no port is open but those that a plugin has left to the system. */
     public boolean hasExpectedPort() {
-        return lifecycle.get().listeners().hasExpectedPort();
+        return node.current().listeners().hasExpectedPort();
     }
 
     /** Returns the endpoints of the open listeners. */
     public List<Endpoint> endpoints() {
-        return lifecycle.get().listeners().endpoints();
+        return node.current().listeners().endpoints();
     }
 
     /**
@@ -155,7 +138,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      * @throws IllegalArgumentException if no listener of that name is open
      */
     public int port(String listener) {
-        for (Endpoint endpoint : lifecycle.get().listeners().endpoints()) {
+        for (Endpoint endpoint : node.current().listeners().endpoints()) {
             if (endpoint.listener().equals(listener)) {
                 return endpoint.port();
             }
@@ -164,12 +147,12 @@ public final class EmbeddedBroker implements AutoCloseable {
                 "no listener '"
                         + listener
                         + "' is open; the open ones are "
-                        + lifecycle.get().listeners().endpoints());
+                        + node.current().listeners().endpoints());
     }
 
     /** Returns a new dialer for the clients of the training run. It is not part of the API. */
     public InProcessDialer newDialer() {
-        return new InProcessDialer(lifecycle.get().listeners());
+        return new InProcessDialer(node.current().listeners());
     }
 
     /**
@@ -178,7 +161,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      */
     @Override
     public void close() {
-        stop.run();
+        node.close();
     }
 
     /** Configures a broker. Not thread-safe. */
@@ -336,8 +319,10 @@ public final class EmbeddedBroker implements AutoCloseable {
         public List<String> check() {
             BrokerOptions options = options();
             options.checkUsersFile(options.users());
-            options.clusterKey();
             BrokerConfig checked = options.config();
+            if (checked.cluster() != null) {
+                ClusterRoles.find().orElseThrow().check(options);
+            }
             new ConfiguredListeners(options, checked).check();
             var present = new PresentPlugins(bundles, data.resolve("plugins"));
             String index = options.stateIndex();
@@ -360,16 +345,13 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public EmbeddedBroker start() throws IOException, InterruptedException {
             BrokerOptions options = options();
-            ClusterConfig cluster = options.config().cluster();
-            if (cluster != null) {
-                return cluster.brokerNode()
-                        ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
-                        : new EmbeddedBroker(new MemberSupervisor(options));
+            if (options.config().cluster() != null) {
+                return new EmbeddedBroker(ClusterRoles.find().orElseThrow().start(options));
             }
             var lifecycle = SingleNodeLifecycle.start(options, _ -> {});
             try {
                 lifecycle.awaitReady(READY_WITHIN.toNanos());
-                return new EmbeddedBroker(lifecycle);
+                return new EmbeddedBroker(RunningNode.of(lifecycle));
             } catch (InterruptedException interrupted) {
                 lifecycle.close();
                 throw interrupted;
@@ -411,8 +393,7 @@ public final class EmbeddedBroker implements AutoCloseable {
          *     or if {@code force} is false
          */
         public String recover(boolean force) throws IOException, InterruptedException {
-            Features.installed().require(Features.CLUSTER, "a recovery reads the Raft log");
-            return ClusterRecovery.run(options(), force);
+            return ClusterRoles.require("a recovery reads the Raft log").recover(options(), force);
         }
 
         private BrokerOptions options() {

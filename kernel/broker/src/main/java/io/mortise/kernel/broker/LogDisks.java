@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /** Maps the log directories to paths and file layers on this machine. Thread-safe; may block. */
-final class LogDisks {
+public final class LogDisks {
     private final DiskFileLayer data;
     private final List<Path> others;
     private final List<String> configured;
@@ -99,7 +99,7 @@ final class LogDisks {
     }
 
     /** Reads the size of the file system of a directory. */
-    StorageRoutes.DiskUsage usage(LogDirectory directory) throws IOException {
+    public StorageRoutes.DiskUsage usage(LogDirectory directory) throws IOException {
         DiskFileLayer disk = layer(directory);
         return new StorageRoutes.DiskUsage(
                 disk.totalBytes(), around(directory, disk).usableBytes());

@@ -14,11 +14,11 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /** Registers the broker-wide gauges. */
-final class Monitoring {
+public final class Monitoring {
     private Monitoring() {}
 
     /** Registers the gauges for readiness and failed plugins. */
-    static void health(Metrics gauges, BooleanSupplier ready, PluginHost plugins) {
+    public static void health(Metrics gauges, BooleanSupplier ready, PluginHost plugins) {
         gauges.gauge(
                 "mortise_broker_ready",
                 "1 if the broker is ready according to /health/ready, otherwise 0",

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.HeldMessages;
@@ -42,7 +42,7 @@ final class NodeBroker implements Broker {
     private final Tracing tracing;
     private final MemoryBudget memory;
     private final Quotas quotas;
-    private final @Nullable ClusterNode cluster;
+    private final @Nullable ClusterPeers cluster;
     private final ReplicaSet single;
 
     /** Cached, and replaced when the listeners' endpoints change. */
@@ -63,7 +63,7 @@ final class NodeBroker implements Broker {
             Tracing tracing,
             MemoryBudget memory,
             Quotas quotas,
-            @Nullable ClusterNode cluster) {
+            @Nullable ClusterPeers cluster) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.metadata = metadata;
@@ -153,7 +153,7 @@ final class NodeBroker implements Broker {
 
     @Override
     public List<Node> brokerNodes() {
-        return cluster == null ? List.of() : cluster.brokers().serving();
+        return cluster == null ? List.of() : cluster.brokerNodes();
     }
 
     @Override
@@ -168,13 +168,7 @@ final class NodeBroker implements Broker {
 
     @Override
     public List<Member> otherMembers() {
-        if (cluster == null) {
-            return List.of();
-        }
-        return cluster.status().members().stream()
-                .filter(it -> it.id() != nodeId)
-                .map(it -> new Member(it.id(), it.reachable(), it.resources()))
-                .toList();
+        return cluster == null ? List.of() : cluster.otherMembers();
     }
 
     @Override

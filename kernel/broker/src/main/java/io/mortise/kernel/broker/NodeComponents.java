@@ -17,7 +17,7 @@ import java.util.function.Function;
  *
  * @param topicNames resolves topic ids for messages
  */
-record NodeComponents(
+public record NodeComponents(
         BrokerOptions options,
         CurrentConfig config,
         NodeCore core,

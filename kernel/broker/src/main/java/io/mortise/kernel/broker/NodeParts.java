@@ -13,6 +13,7 @@ import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.Alarms;
 import io.mortise.kernel.node.Closings;
 import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.NodeServices;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.BundleStore;
@@ -33,12 +34,14 @@ import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.topic.BrokerTopics;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Opens the components that a node of every role has. Each method registers the close action. */
-final class NodeParts {
+public final class NodeParts {
 
     private NodeParts() {}
 
@@ -77,7 +80,7 @@ final class NodeParts {
     }
 
     /** Protects the memory from new connections and from clients that do not read. */
-    static void limitClients(
+    public static void limitClients(
             Listeners listeners,
             BrokerMemory memory,
             PluginEnvironment environment,
@@ -130,7 +133,7 @@ final class NodeParts {
     }
 
     /** Creates the security services, which write no metadata by themselves. */
-    static BrokerSecurity security(BrokerOptions options, NodeCore node, Closings closings) {
+    public static BrokerSecurity security(BrokerOptions options, NodeCore node, Closings closings) {
         PluginEnvironment environment = node.environment();
         var security =
                 new BrokerSecurity(
@@ -149,7 +152,7 @@ final class NodeParts {
     }
 
     /** Opens the listeners and the plugin host. See {@link #listeners} for {@code passive}. */
-    static NodeCore core(NodeRuntime runtime, Metadata metadata, BooleanSupplier passive)
+    public static NodeCore core(NodeRuntime runtime, Metadata metadata, BooleanSupplier passive)
             throws IOException {
         BrokerOptions options = runtime.options();
         Closings closings = runtime.closings();
@@ -169,7 +172,7 @@ final class NodeParts {
                         runtime.files(),
                         listeners,
                         closings);
-        var services = new NodeServices();
+        var services = services();
         var alarms = new Alarms(services);
         alarms.add(
                 AlarmKind.KEYS_STALE,
@@ -192,6 +195,13 @@ final class NodeParts {
                 closings);
     }
 
+    /** Creates the optional services of the installed features. */
+    public static NodeServices services() {
+        List<Class<? extends NodeService>> contracts = new ArrayList<>(List.of(NodeService.class));
+        ClusterRoles.find().ifPresent(it -> contracts.add(it.serviceContract()));
+        return new NodeServices(contracts);
+    }
+
     private static String failingConnections(String plugin) {
         return "plugin '"
                 + plugin
@@ -212,7 +222,7 @@ final class NodeParts {
                 + " The log shows the cause";
     }
 
-    static TenantQuotas quotas(NodeCore node) {
+    public static TenantQuotas quotas(NodeCore node) {
         PluginEnvironment environment = node.environment();
         return node.closings()
                 .add(
@@ -223,7 +233,7 @@ final class NodeParts {
                         TenantQuotas::close);
     }
 
-    static DeliveryServices delivery(
+    public static DeliveryServices delivery(
             NodeCore node, BrokerTopics topics, BrokerSecurity security, TenantQuotas quotas)
             throws IOException {
         PluginEnvironment environment = node.environment();
@@ -242,7 +252,7 @@ final class NodeParts {
                 .withStorageQuota(quotas::checkStorage);
     }
 
-    static void registerAuthenticators(NodeCore node, BrokerSecurity security) {
+    public static void registerAuthenticators(NodeCore node, BrokerSecurity security) {
         security.refuseUnknownWhile(
                 () ->
                         node.plugins().list().stream()
@@ -261,7 +271,7 @@ final class NodeParts {
     }
 
     /** Returns the kinds of plugins for the object store, which are none without its module. */
-    static Set<PluginKind> storeKinds(NodeCore node) {
+    public static Set<PluginKind> storeKinds(NodeCore node) {
         return node.services().pluginKinds().contains(PluginKind.REMOTE)
                 ? Set.of(PluginKind.REMOTE)
                 : Set.of();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** The components that a node of every role opens before its metadata. */
-record NodeRuntime(
+public record NodeRuntime(
         BrokerOptions options,
         CurrentConfig config,
         DiskFileLayer files,
@@ -34,7 +34,7 @@ record NodeRuntime(
      * @param files the data directory, which the caller has locked
      * @param reservedBytes the direct memory that clients must leave to the role's own buffers
      */
-    static NodeRuntime open(
+    public static NodeRuntime open(
             BrokerOptions options, DiskFileLayer files, long reservedBytes, Closings closings) {
         VirtualThreadScheduler scheduler = openScheduler(closings);
         BrokerMetrics metrics = closings.add(new BrokerMetrics(), BrokerMetrics::close);

@@ -3,8 +3,6 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
-import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
@@ -12,6 +10,7 @@ import io.mortise.kernel.directory.LogDirectoryIdentity;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.Closings;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.NodeServices;
@@ -46,7 +45,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /** Opens the storage engines, the logs and the topics of a single node or a member. */
-final class NodeStorage {
+public final class NodeStorage {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
     private final BrokerOptions options;
@@ -68,7 +67,7 @@ final class NodeStorage {
      *
      * @param replicas null on a single node
      */
-    NodeStorage(
+    public NodeStorage(
             NodeRuntime runtime,
             NodeCore core,
             DataDirectory directory,
@@ -97,7 +96,7 @@ final class NodeStorage {
      *
      * @throws RefusedException if the metadata needs an absent feature
      */
-    static void adopt(Metadata metadata, NodeRuntime runtime, DataDirectory directory) {
+    public static void adopt(Metadata metadata, NodeRuntime runtime, DataDirectory directory) {
         runtime.closings().push(metadata);
         NodeServices.requireFeatures(metadata.image());
         metadata.meter(runtime.metrics().kernel());
@@ -125,13 +124,13 @@ final class NodeStorage {
         }
     }
 
-    TopicLogs logs() {
+    public TopicLogs logs() {
         return logs;
     }
 
     /** Considers which engines the other members need, and which features they lack. */
-    void askOtherNodesOf(ClusterNode cluster) {
-        otherNodes = new MemberStorage(cluster)::users;
+    public void askOtherNodesOf(ClusterPeers cluster) {
+        otherNodes = cluster::engineUsers;
         absenceOnOtherNodes = cluster::absence;
     }
 
@@ -145,7 +144,7 @@ final class NodeStorage {
     }
 
     /** Opens the topics, which begins to open their logs. */
-    NodeComponents openTopics(TopicPolicy policy, EngineCatalog engines, IntSupplier nodes) {
+    public NodeComponents openTopics(TopicPolicy policy, EngineCatalog engines, IntSupplier nodes) {
         try {
             options.config().topics().checkDefaultEngine(logs.engines());
         } catch (RefusedException unusable) {
@@ -186,7 +185,7 @@ final class NodeStorage {
     }
 
     /** Reports the alarms, the disks and the state of {@code /health/ready}. */
-    void monitor(BooleanSupplier acceptsClients) {
+    public void monitor(BooleanSupplier acceptsClients) {
         core.alarms().meter(environment.metrics().kernel());
         readiness.alarms(core.alarms()::active);
         Monitoring.health(environment.metrics().kernel(), acceptsClients, plugins);

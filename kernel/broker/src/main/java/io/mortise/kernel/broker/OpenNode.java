@@ -9,7 +9,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 
 /** A node of any role, as {@link EmbeddedBroker} shows it. */
-interface OpenNode extends AutoCloseable {
+public interface OpenNode extends AutoCloseable {
     /** Returns true if the node serves clients and every protocol that has not failed is ready. */
     boolean isReady();
 

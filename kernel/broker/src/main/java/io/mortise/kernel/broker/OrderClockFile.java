@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * after the wall clock was set back. The logs do not show that state once the records with future
  * timestamps are deleted, so after a restart new messages would overtake the backlog. Thread-safe.
  */
-final class OrderClockFile implements AutoCloseable {
+public final class OrderClockFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OrderClockFile.class);
     private static final int MAGIC = 0x4D4F5244; // "MORD"
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,13 +63,13 @@ final class OrderClockFile implements AutoCloseable {
     }
 
     /** Returns the stored clock of a node that does not serve clients, or 0. */
-    static long read(FileLayer files) throws IOException {
+    public static long read(FileLayer files) throws IOException {
         ByteBuffer body = file(files).read();
         return body == null ? 0 : body.getLong();
     }
 
     /** Stores the clock of a node that does not serve clients. */
-    static void write(FileLayer files, long stamp) throws IOException {
+    public static void write(FileLayer files, long stamp) throws IOException {
         file(files).write(ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * Determines whether the broker is ready: startup has finished, every enabled protocol is serving,
  * and users can log in. Thread-safe.
  */
-final class Readiness {
+public final class Readiness {
     private final PluginHost plugins;
     private volatile Supplier<List<Alarm>> alarms = List::of;
     private volatile boolean started;
@@ -26,17 +26,17 @@ final class Readiness {
     private volatile boolean replayFailed;
     private volatile BooleanSupplier loginPossible = () -> true;
 
-    Readiness(PluginHost plugins) {
+    public Readiness(PluginHost plugins) {
         this.plugins = plugins;
     }
 
     /** Called when every enabled plugin has started or failed. */
-    void started() {
+    public void started() {
         started = true;
     }
 
     /** Called when the stored queues and sessions have been replayed. */
-    void sessionsReplayed() {
+    public void sessionsReplayed() {
         sessionsReplayed = true;
     }
 
@@ -56,20 +56,20 @@ final class Readiness {
     }
 
     /** Sets the source of the active alarms. */
-    void alarms(Supplier<List<Alarm>> source) {
+    public void alarms(Supplier<List<Alarm>> source) {
         alarms = source;
     }
 
     /** Called when the broker is about to stop. */
-    void stopping() {
+    public void stopping() {
         started = false;
     }
 
-    boolean ready() {
+    public boolean ready() {
         return pendingSteps().isEmpty() && missing(failedPlugins()).isEmpty();
     }
 
-    Health health() {
+    public Health health() {
         List<String> waitingFor = pendingSteps();
         List<String> failed = failedPlugins();
         waitingFor.addAll(missing(failed));
@@ -94,7 +94,7 @@ final class Readiness {
     }
 
     /** Describes the failures that keep clients from being served. */
-    List<String> failedServices() {
+    public List<String> failedServices() {
         var failures = new ArrayList<String>();
         for (PluginStatus plugin : plugins.list()) {
             if (plugin.state() == PluginState.FAILED && plugin.kind() == PluginKind.PROTOCOL) {

@@ -153,7 +153,7 @@ final class Restore {
             @Nullable Consumer<BackupSummary> beforeTakeOver)
             throws IOException, InterruptedException {
         Features.installed().require(Features.REMOTE, "the backup is in an object store");
-        RemoteService remote = requireNonNull(new NodeServices().find(RemoteService.class));
+        RemoteService remote = requireNonNull(NodeParts.services().find(RemoteService.class));
         RandomGenerator random = SystemRandom.secure();
         try (var scheduler = new VirtualThreadScheduler("mortise-restore");
                 var metrics = new BrokerMetrics();

@@ -2,17 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.client.ClientSupervisor;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
+import io.mortise.kernel.config.MetadataConfig;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.metadata.LocalCarrier;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
-import io.mortise.kernel.metadata.ratis.MetadataCarriers;
+import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.NodeCore;
+import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.PendingMigration;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
@@ -34,6 +39,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
@@ -50,7 +56,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Starts and stops a node that is in no cluster. */
-final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
+public final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     private static final Logger LOG = LoggerFactory.getLogger(SingleNodeLifecycle.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -63,7 +69,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
      *
      * @param morePlugins adds plugins to those of the options, before any is started
      */
-    static SingleNodeLifecycle start(BrokerOptions options, Consumer<PluginHost> morePlugins)
+    public static SingleNodeLifecycle start(BrokerOptions options, Consumer<PluginHost> morePlugins)
             throws IOException, InterruptedException {
         var lifecycle = new SingleNodeLifecycle(options, morePlugins);
         try {
@@ -77,7 +83,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     /** Opens a node without serving clients. */
-    SingleNodeLifecycle(BrokerOptions options) throws IOException, InterruptedException {
+    public SingleNodeLifecycle(BrokerOptions options) throws IOException, InterruptedException {
         this(options, _ -> {});
     }
 
@@ -117,15 +123,13 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     private Metadata openMetadata(NodeRuntime runtime, DataDirectory directory) throws IOException {
-        MetadataLog log =
-                MetadataCarriers.choose(
-                        options.config().metadata(),
-                        runtime.files(),
-                        directory.clusterId(),
-                        directory.nodeId(),
-                        runtime.scheduler(),
-                        runtime.random(),
-                        options.clock());
+        MetadataLog log;
+        if (options.config().metadata().carrier() == MetadataConfig.Carrier.LOCAL) {
+            LocalCarrier.requireNoGroup(runtime.files());
+            log = LocalCarrier.open(runtime.files());
+        } else {
+            log = ClusterRoles.find().orElseThrow().openMetadataGroup(runtime, directory);
+        }
         Metadata metadata = Metadata.open(log, runtime.scheduler(), runtime.random());
         NodeStorage.adopt(metadata, runtime, directory);
         return metadata;
@@ -157,7 +161,7 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     /** Waits until every protocol that has not failed is ready. Returns false on timeout. */
-    boolean awaitReady(long nanos) throws InterruptedException {
+    public boolean awaitReady(long nanos) throws InterruptedException {
         var ready = new CountDownLatch(1);
         try (var looking = core.environment().scheduler().repeat(() -> look(ready), POLL_NANOS)) {
             look(ready);
@@ -177,18 +181,24 @@ final class SingleNodeLifecycle extends BrokerLifecycle implements ActiveRole {
     }
 
     @Override
-    NodeComponents node() {
+    public NodeComponents node() {
         return node;
     }
 
     @Override
-    public @Nullable ClusterNode cluster() {
+    public @Nullable ClusterPeers peers() {
         return null;
     }
 
     @Override
-    public String carrier() {
-        return options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
+    public void addClusterRoutes(AdminRouter router, Broker broker) {
+        String carrier = options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
+        ClusterRoutes.add(router, broker, core.environment().metadata(), carrier, version());
+    }
+
+    @Override
+    public void activate(NodeService service, ActiveNode active) throws IOException {
+        service.activate(active);
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.mortise.spi.trace.TracerProvider;
 import java.util.EnumSet;
 
 /** Starts tracing plugins and passes the broker's spans to them. */
-final class TracerActivator implements PluginActivator<TracerProvider> {
+public final class TracerActivator implements PluginActivator<TracerProvider> {
     private final PluginEnvironment environment;
     private final BrokerTracing tracing;
 
@@ -31,7 +31,7 @@ final class TracerActivator implements PluginActivator<TracerProvider> {
      * Starts the enabled tracing plugins, and returns the {@link Tracing} to which protocols
      * report.
      */
-    static Tracing open(PluginEnvironment environment, PluginHost plugins)
+    public static Tracing open(PluginEnvironment environment, PluginHost plugins)
             throws InterruptedException {
         var activator = new TracerActivator(environment);
         plugins.register(activator);

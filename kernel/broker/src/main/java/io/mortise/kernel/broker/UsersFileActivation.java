@@ -3,13 +3,12 @@
 
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFileMode;
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.security.AdministratorImport;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.UsersImport;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,12 +27,12 @@ import java.util.concurrent.TimeUnit;
  * until the reachable nodes have the same file, because an outdated one would bring deleted users
  * and old passwords back.
  */
-final class UsersFileActivation {
+public final class UsersFileActivation {
     private static final Logger LOG = LoggerFactory.getLogger(UsersFileActivation.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeComponents node;
-    private final @Nullable ClusterNode cluster;
+    private final @Nullable ClusterPeers cluster;
     private final BrokerOptions options;
     private final BrokerSecurity security;
     private final Scheduler scheduler;
@@ -44,8 +41,8 @@ final class UsersFileActivation {
     /** True if the file's additions are applied, but the cluster cannot record the file yet. */
     private volatile boolean awaitsLevel;
 
-    UsersFileActivation(
-            NodeComponents node, BrokerSecurity security, @Nullable ClusterNode cluster) {
+    public UsersFileActivation(
+            NodeComponents node, BrokerSecurity security, @Nullable ClusterPeers cluster) {
         this.cluster = cluster;
         this.node = node;
         this.options = node.options();
@@ -57,7 +54,7 @@ final class UsersFileActivation {
      * Imports the file now if that is possible, and otherwise in the background until the result is
      * closed.
      */
-    Registration start() {
+    public Registration start() {
         tryImport();
         if (done) {
             return () -> {};
@@ -84,7 +81,10 @@ final class UsersFileActivation {
             return;
         }
         UsersFile file = currentFile();
-        if (file != null && cluster != null && security.hasUsers() && !isAgreed(file, cluster)) {
+        if (file != null
+                && cluster != null
+                && security.hasUsers()
+                && !cluster.sharesUsersFile(file)) {
             return;
         }
         if (file == null) {
@@ -103,19 +103,6 @@ final class UsersFileActivation {
             awaitsLevel = true;
             usersImport.add(file);
         }
-    }
-
-    /** A majority includes a node that agreed to the last import. */
-    private static boolean isAgreed(UsersFile file, ClusterNode cluster) {
-        String own = file.digest();
-        List<String> others =
-                cluster.peers().stream()
-                        .filter(PeerStatus::reachable)
-                        .map(PeerStatus::report)
-                        .filter(Objects::nonNull)
-                        .map(it -> it.inventory().users())
-                        .toList();
-        return others.size() >= cluster.size() / 2 && others.stream().allMatch(own::equals);
     }
 
     /**

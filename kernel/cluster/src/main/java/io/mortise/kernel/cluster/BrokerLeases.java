@@ -6,13 +6,14 @@ package io.mortise.kernel.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.member.Roster;
-import io.mortise.kernel.cluster.peer.NodeJson;
+import io.mortise.kernel.metadata.ClusterEntries;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
 public final class BrokerLeases {
     private static final int FIRST_ID = 1_000;
     private static final int MAX_NODES = 64;
-    private static final DefinitionKey KEY = new DefinitionKey(ClusterDefinitions.OWNER, "brokers");
+    private static final DefinitionKey KEY = new DefinitionKey(ClusterEntries.CLUSTER, "brokers");
 
     /** While it exists, its node may hold sessions. */
     public record Lease(int id, String token, String version, int maxFeatureLevel) {}

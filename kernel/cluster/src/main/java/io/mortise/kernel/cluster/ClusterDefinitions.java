@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
 import io.mortise.kernel.cluster.member.Roster;
+import io.mortise.kernel.metadata.ClusterEntries;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
-import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.PartitionEntry;
@@ -32,8 +32,7 @@ import java.util.function.Consumer;
 
 /** The cluster's own metadata entries: its roster and its section {@code topics}. */
 public final class ClusterDefinitions {
-    /** It is not a valid plugin id, so no plugin sees these definitions. */
-    static final String OWNER = "$cluster";
+    private static final String OWNER = ClusterEntries.CLUSTER;
 
     private static final String ROSTER = "members";
     private static final String TOPICS = "topics";
@@ -97,22 +96,6 @@ public final class ClusterDefinitions {
                                 listener.accept(text);
                             }
                         });
-    }
-
-    /**
-     * Returns the records after which restored or recovered data cannot pass for its old group's.
-     */
-    public static List<MetadataRecord> removal(MetadataImage image) {
-        List<MetadataRecord> records = new ArrayList<>();
-        image.definitions()
-                .forEach(
-                        (key, _) -> {
-                            if (key.plugin().equals(OWNER)
-                                    || key.plugin().equals(NodeRegistry.OWNER)) {
-                                records.add(new DefinitionRemoved(key.plugin(), key.name()));
-                            }
-                        });
-        return records;
     }
 
     /** Returns the records that turn a single node's metadata into a cluster's. */

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.stream.Op;
 import io.mortise.kernel.stream.Request;
 import io.netty.buffer.ByteBuf;

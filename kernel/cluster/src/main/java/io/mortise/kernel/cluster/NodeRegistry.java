@@ -6,8 +6,9 @@ package io.mortise.kernel.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.member.NodeReport;
-import io.mortise.kernel.cluster.peer.NodeJson;
+import io.mortise.kernel.metadata.ClusterEntries;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.metadata.PluginDefinitions;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
@@ -25,8 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * that node if it is the next to lead. Thread-safe.
  */
 final class NodeRegistry implements AutoCloseable {
-    /** The owner of the definitions. It is not a valid plugin id, so no plugin sees them. */
-    static final String OWNER = "$nodes";
 
     /** The features are null in an entry that 0.8.0 or earlier has stored. */
     record Entry(String version, List<Endpoint> endpoints, @Nullable List<String> features) {}
@@ -39,7 +38,7 @@ final class NodeRegistry implements AutoCloseable {
     private final Registration following;
 
     NodeRegistry(Metadata metadata) {
-        this.definitions = new PluginDefinitions(metadata, OWNER);
+        this.definitions = new PluginDefinitions(metadata, ClusterEntries.NODES);
         this.following = definitions.onChange(this::changed);
     }
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.cluster.BrokerHello.Answer;
 import io.mortise.kernel.cluster.BrokerHello.Outcome;
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.Refusal;

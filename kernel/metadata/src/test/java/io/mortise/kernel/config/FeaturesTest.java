@@ -17,7 +17,7 @@ class FeaturesTest {
     void aFeatureWithoutItsRequirementIsAbsent() {
         assertThat(WITHOUT_RATIS.present()).containsExactly("connectors", "operations", "remote");
         assertThat(WITHOUT_RATIS.absence(Features.JOURNAL))
-                .contains("--with journal", "add the artifacts of org.apache.ratis to a Maven");
+                .contains("--with journal", "mortise-kernel-roles", "org.apache.ratis to a Maven");
     }
 
     @Test

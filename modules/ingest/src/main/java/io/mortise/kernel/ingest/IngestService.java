@@ -3,10 +3,11 @@
 package io.mortise.kernel.ingest;
 
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
-import io.mortise.kernel.node.AppendService;
 import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.role.AppendService;
 import io.mortise.kernel.stream.NodeStream;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Connection;
@@ -27,7 +28,7 @@ public final class IngestService implements AppendService {
     private volatile @Nullable NodeIntakes intakes;
     private volatile @Nullable PackPlace groups;
 
-    /** Sets the place of the journal lanes. Call it before {@link #openBrokerNode}. */
+    /** Sets the place of the journal lanes. Call it before a broker node is opened. */
     public void useGroups(PackPlace place) {
         groups = place;
     }
@@ -43,11 +44,8 @@ public final class IngestService implements AppendService {
     }
 
     @Override
-    public void activate(ActiveNode node) {
-        ClusterNode cluster = node.cluster();
-        if (cluster != null) {
-            intakes = new NodeIntakes(node, cluster.brokers());
-        }
+    public void activateMember(ActiveNode node, ClusterNode cluster) {
+        intakes = new NodeIntakes(node, cluster.brokers());
     }
 
     @Override
@@ -58,7 +56,7 @@ public final class IngestService implements AppendService {
     }
 
     @Override
-    public void openBrokerNode(BrokerNode node) {
+    public void openBrokerNode(BrokerNode node, PeerLink peers) {
         lanes = new NodeLanes(node, groups);
     }
 

@@ -4,10 +4,10 @@
  * Appends the batches of broker nodes in frames, with their records in packs where a topic asks for
  * that.
  *
- * <p>Imports {@code admin}, {@code cluster}, {@code config}, {@code delivery.append}, {@code
- * delivery.message}, {@code delivery.publish}, {@code stream}, {@code mirror}, {@code node}, {@code
- * partition}, {@code partition.callback}, {@code partition.settings}, {@code record}, {@code
- * remote}, {@code remote.service}, {@code runtime}.
+ * <p>Imports {@code admin}, {@code cluster}, {@code cluster.peer}, {@code config}, {@code
+ * delivery.append}, {@code delivery.message}, {@code delivery.publish}, {@code mirror}, {@code
+ * node}, {@code partition}, {@code partition.callback}, {@code partition.settings}, {@code record},
+ * {@code remote}, {@code remote.service}, {@code role}, {@code runtime}, {@code stream}.
  *
  * <ul>
  *   <li>A pack is durable before its frame is sent, and one client's batches reach a partition in

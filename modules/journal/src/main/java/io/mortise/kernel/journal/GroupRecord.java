@@ -5,13 +5,13 @@ package io.mortise.kernel.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 

@@ -5,7 +5,6 @@ package io.mortise.kernel.journal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.cluster.ClusterNode;
@@ -26,20 +25,8 @@ import java.util.stream.Stream;
 final class GroupUse {
     private GroupUse() {}
 
-    static void activate(ActiveNode node) {
+    static void activate(ActiveNode node, ClusterNode cluster) {
         NodeCore core = node.core();
-        ClusterNode cluster = node.cluster();
-        if (cluster == null) {
-            AdminHandler refusal =
-                    _ -> {
-                        throw AdminCall.invalid(
-                                "this broker is a single node: its mortise.yaml has no section"
-                                        + " 'cluster'");
-                    };
-            addRoutes(node, refusal, refusal);
-            return;
-        }
-
         KnownGroups groups = follow(core);
         connectToGroups(core, groups, cluster.link());
         TierService tiering = store(core).tiering();
@@ -65,7 +52,7 @@ final class GroupUse {
         watch(node, groups, monitor);
     }
 
-    private static void addRoutes(ActiveNode node, AdminHandler status, AdminHandler removal) {
+    static void addRoutes(ActiveNode node, AdminHandler status, AdminHandler removal) {
         node.admin()
                 .route("GET", "/cluster/groups/{id}", Right.toBroker(Operation.DESCRIBE), status);
         node.admin()
@@ -106,13 +93,13 @@ final class GroupUse {
         }
     }
 
-    static void openBrokerNode(BrokerNode node) {
+    static void openBrokerNode(BrokerNode node, PeerLink peers) {
         NodeCore core = node.core();
         KnownGroups groups = follow(core);
         var puts =
                 new GroupPuts(
                         groups,
-                        connectToGroups(core, groups, node.peers()),
+                        connectToGroups(core, groups, peers),
                         store(core).access(),
                         core.environment().clock(),
                         core.environment().metrics().kernel());

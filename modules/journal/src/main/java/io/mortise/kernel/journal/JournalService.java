@@ -5,14 +5,16 @@ package io.mortise.kernel.journal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.BrokerNode;
-import io.mortise.kernel.node.JournalRole;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.role.JournalRole;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Refusal;
 
@@ -90,11 +92,16 @@ public final class JournalService implements JournalRole {
 
     @Override
     public void activate(ActiveNode node) {
-        GroupUse.activate(node);
+        GroupUse.addRoutes(node, ClusterRoutes::refuse, ClusterRoutes::refuse);
     }
 
     @Override
-    public void openBrokerNode(BrokerNode node) {
-        GroupUse.openBrokerNode(node);
+    public void activateMember(ActiveNode node, ClusterNode cluster) {
+        GroupUse.activate(node, cluster);
+    }
+
+    @Override
+    public void openBrokerNode(BrokerNode node, PeerLink peers) {
+        GroupUse.openBrokerNode(node, peers);
     }
 }

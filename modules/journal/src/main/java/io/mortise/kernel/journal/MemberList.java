@@ -4,11 +4,11 @@ package io.mortise.kernel.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.runtime.Stages;
 
 import java.util.LinkedHashSet;

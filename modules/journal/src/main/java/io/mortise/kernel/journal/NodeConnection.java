@@ -4,11 +4,11 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.journal.JournalFrames.NodeState;
 import io.mortise.kernel.metadata.JournalGroup;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.remote.RecentLatency;
 import io.mortise.kernel.stream.NodeStream;
 import io.mortise.kernel.stream.Request;

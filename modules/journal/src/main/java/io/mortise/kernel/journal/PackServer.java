@@ -4,12 +4,12 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.journal.JournalFrames.NodeState;
 import io.mortise.kernel.journal.JournalFrames.PutPack;
 import io.mortise.kernel.journal.JournalFrames.ReadPack;
 import io.mortise.kernel.listener.DedicatedLoop;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.stream.Body;

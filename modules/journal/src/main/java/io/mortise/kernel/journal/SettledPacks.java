@@ -4,12 +4,12 @@ package io.mortise.kernel.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.record.PackId;
 import io.mortise.kernel.remote.PackEpochs;
 import io.mortise.kernel.remote.RemoteGrace;

@@ -5,11 +5,11 @@
  * Journal groups: the role of their nodes, their registration and drains on the active node, and
  * the puts and reads of their packs.
  *
- * <p>Imports {@code admin}, {@code cluster}, {@code cluster.member}, {@code cluster.peer}, {@code
- * cluster.replication}, {@code config}, {@code ingest}, {@code stream}, {@code listener}, {@code
- * metadata}, {@code node}, {@code partition}, {@code partition.core}, {@code partition.read},
- * {@code partition.settings}, {@code record}, {@code remote}, {@code remote.service}, {@code
- * runtime}, {@code topic}.
+ * <p>Imports {@code admin}, {@code cluster}, {@code cluster.peer}, {@code cluster.replication},
+ * {@code config}, {@code ingest}, {@code listener}, {@code metadata}, {@code node}, {@code
+ * partition}, {@code partition.core}, {@code partition.read}, {@code partition.settings}, {@code
+ * record}, {@code remote}, {@code remote.service}, {@code role}, {@code runtime}, {@code stream},
+ * {@code topic}.
  *
  * <ul>
  *   <li>A group deletes a ledger only by order of the members with which it has registered, and

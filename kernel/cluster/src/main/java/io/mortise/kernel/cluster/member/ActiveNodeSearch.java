@@ -6,9 +6,9 @@ package io.mortise.kernel.cluster.member;
 import io.mortise.kernel.cluster.member.StatusResponse.Summary;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.NodeJson;
 
 import org.jspecify.annotations.Nullable;
 

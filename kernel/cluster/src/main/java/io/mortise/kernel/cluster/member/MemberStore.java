@@ -4,8 +4,8 @@ package io.mortise.kernel.cluster.member;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.directory.SmallFile;
+import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer;

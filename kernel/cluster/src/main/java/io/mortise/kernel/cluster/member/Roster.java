@@ -6,7 +6,7 @@ package io.mortise.kernel.cluster.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.cluster.group.MemberId;
-import io.mortise.kernel.cluster.peer.NodeJson;
+import io.mortise.kernel.metadata.NodeJson;
 
 import org.jspecify.annotations.Nullable;
 

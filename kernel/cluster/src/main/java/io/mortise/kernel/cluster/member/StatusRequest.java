@@ -4,8 +4,8 @@
 package io.mortise.kernel.cluster.member;
 
 import io.mortise.kernel.cluster.peer.FrameKind;
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerCall;
+import io.mortise.kernel.metadata.NodeJson;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.member;
 
-import io.mortise.kernel.cluster.peer.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerException;
 import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.NodeJson;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.cluster.peer;
 
+import io.mortise.kernel.metadata.NodeJson;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Function;

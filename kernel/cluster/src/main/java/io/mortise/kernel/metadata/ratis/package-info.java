@@ -8,7 +8,7 @@
  *
  * <ul>
  *   <li>It meets the same contract as the local log ({@code RatisMetadataLogTest}).
- *   <li>A single node can found a group with its existing metadata ({@code MetadataCarriersTest},
+ *   <li>A single node can found a group with its existing metadata ({@code RatisCarrierTest},
  *       {@code RatisGroupTest}).
  *   <li>Committed entries survive the loss of any one node, and a node that missed purged entries
  *       receives a snapshot ({@code RatisGroupTest}).

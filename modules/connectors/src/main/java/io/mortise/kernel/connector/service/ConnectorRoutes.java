@@ -10,7 +10,6 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.audit.AuditLog;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.connector.ConnectorAuthor;
 import io.mortise.kernel.connector.ConnectorRuntime;
@@ -25,6 +24,7 @@ import io.mortise.kernel.connector.link.LinkProgress;
 import io.mortise.kernel.connector.link.Links;
 import io.mortise.kernel.connector.link.PromotionState;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
@@ -51,14 +51,14 @@ final class ConnectorRoutes {
     private final ConnectorRuntime connectors;
     private final LinkControl links;
     private final AuthorWatch authors;
-    private final @Nullable ClusterNode cluster;
+    private final @Nullable ClusterPeers cluster;
     private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
     private ConnectorRoutes(
             ConnectorRuntime connectors,
             LinkControl links,
             AuthorWatch authors,
-            @Nullable ClusterNode cluster) {
+            @Nullable ClusterPeers cluster) {
         this.cluster = cluster;
         this.connectors = connectors;
         this.links = links;
@@ -75,7 +75,7 @@ final class ConnectorRoutes {
             ConnectorRuntime connectors,
             LinkControl links,
             AuthorWatch authors,
-            @Nullable ClusterNode cluster) {
+            @Nullable ClusterPeers cluster) {
         ConnectorRoutes routes = new ConnectorRoutes(connectors, links, authors, cluster);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(

@@ -5,10 +5,10 @@ package io.mortise.kernel.remote.service;
 
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.backup.BackupSource;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.metadata.BackupGaps;
 import io.mortise.kernel.node.ActiveNode;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.settings.WritePath;
@@ -184,7 +184,7 @@ final class ActiveTier implements TierEnvironment.Owner {
 
     @Override
     public Map<Integer, Long> epochsOfVoters() {
-        ClusterNode cluster = node.cluster();
+        ClusterPeers cluster = node.cluster();
         return cluster == null ? Map.of() : cluster.remoteEpochs();
     }
 

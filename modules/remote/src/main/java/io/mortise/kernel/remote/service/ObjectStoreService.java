@@ -5,11 +5,11 @@ package io.mortise.kernel.remote.service;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.backup.BackupSummary;
-import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.RemoteStorageConfig;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.node.AlarmKind;
 import io.mortise.kernel.node.BrokerNode;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.node.RemoteService;
@@ -113,7 +113,7 @@ public final class ObjectStoreService implements RemoteService {
     }
 
     @Override
-    public boolean isClaimedSinceStart(ClusterNode cluster) {
+    public boolean isClaimedSinceStart(ClusterPeers cluster) {
         return requireNonNull(storage).isClaimedSinceStart(cluster);
     }
 

@@ -3,9 +3,8 @@
 
 package io.mortise.kernel.remote.service;
 
-import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.RemoteStorageConfig;
+import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.kernel.node.HostedStorageContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.partition.LogHost;
@@ -102,12 +101,8 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
     }
 
     /** See {@link StoreMonitor#isClaimedSinceStart}. */
-    boolean isClaimedSinceStart(@Nullable ClusterNode cluster) {
-        return cluster != null
-                && monitor.isClaimedSinceStart(
-                        cluster.peers().stream()
-                                .map(PeerStatus::report)
-                                .anyMatch(it -> it != null && it.inventory().remoteClaimed()));
+    boolean isClaimedSinceStart(@Nullable ClusterPeers cluster) {
+        return cluster != null && monitor.isClaimedSinceStart(cluster.isStoreClaimedByPeer());
     }
 
     private String absence() {

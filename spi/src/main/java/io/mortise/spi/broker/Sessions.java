@@ -9,6 +9,7 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -40,6 +41,24 @@ public interface Sessions {
      * block.
      */
     boolean hasSubscribers(TenantId tenant, Address address);
+
+    /**
+     * The counts of a shared subscription. They may start again after a restart or failover.
+     *
+     * @param arrived the messages that the group has received
+     * @param finished those that are neither waiting nor with a member
+     * @since 1.2
+     */
+    record GroupProgress(long arrived, long finished) {}
+
+    /**
+     * Returns the counts of a shared subscription, which are 0 if it has no group. May be called
+     * from any thread, and does not block. The stage may complete on any thread, and fails if the
+     * counts cannot be read at present.
+     *
+     * @since 1.2
+     */
+    CompletionStage<GroupProgress> groupProgress(TenantId tenant, AddressFilter shared);
 
     /**
      * The parameters with which a connection opens a session.

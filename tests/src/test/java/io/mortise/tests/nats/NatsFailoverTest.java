@@ -14,10 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Passive and broker nodes relay all transports, and stock clients survive a failover. */
+/** Passive nodes relay all transports, broker nodes serve them, and clients survive a failover. */
 @Tag("system")
 @Tag("no-rerun")
 class NatsFailoverTest {
@@ -28,7 +31,9 @@ class NatsFailoverTest {
         List<Integer> ports = Stream.generate(FreePorts::next).limit(4).toList();
         List<Integer> transportPorts = Stream.generate(NatsTransports::freePorts).limit(4).toList();
         var transports = new NatsTransports(folder);
-        String urls = String.join(",", ports.stream().map(it -> "nats://127.0.0.1:" + it).toList());
+        String urls =
+                String.join(
+                        ",", ports.stream().limit(3).map(it -> "nats://127.0.0.1:" + it).toList());
         try (var cluster =
                 new ClusterProcesses(
                         folder, 3, NatsTransports.PLUGINS, "electionTimeoutMillis: 4000")) {
@@ -55,6 +60,8 @@ class NatsFailoverTest {
             try (var node = NatsPrograms.node(urls, "failover");
                     var c = NatsPrograms.c(folder, urls, "failover");
                     var jnats = new JavaService(JavaService.options(urls));
+                    var publisher = connected(ports.get(brokerNode), "PONG");
+                    var subscriber = connected(ports.get(brokerNode), "SUB news 1");
                     var relayed = WireClient.greeted(ports.get((active + 1) % 3))) {
                 jnats.work();
                 jnats.awaitJobs();
@@ -73,12 +80,47 @@ class NatsFailoverTest {
                 jnats.drain();
                 assertThat(node.succeeds()).contains("DONE");
                 assertThat(c.succeeds()).contains("DONE");
+
+                assertThat(publisher.flush("PUB news 3|tea")).isEmpty();
+                assertThat(subscriber.flush("PONG")).singleElement().asString().contains("tea");
+            }
+            assertGroupDrains(ports.get(brokerNode));
+            try (var served =
+                    new JavaService(
+                            JavaService.options("nats://127.0.0.1:" + ports.get(brokerNode)))) {
+                served.work();
+                served.drain();
             }
             String bootstrap = cluster.node(cluster.awaitActive()).bootstrap();
             assertThat(ChildProcess.run("kcat -C -q -t kept -o beginning -e -b " + bootstrap))
                     .filteredOn("x"::equals)
                     .hasSize(500);
         }
+    }
+
+    /** The backlog exceeds the credit of the members, so most of it waits on the active node. */
+    private static void assertGroupDrains(int port) throws IOException {
+        try (var first = connected(port, "SUB backlog workers 1");
+                var second = connected(port, "SUB backlog workers 1");
+                var publisher = connected(port, "PONG")) {
+            String jobs =
+                    IntStream.range(100_000, 105_000)
+                            .mapToObj(it -> "PUB backlog 6|" + it)
+                            .collect(Collectors.joining("|"));
+            assertThat(publisher.flush(jobs)).isEmpty();
+            first.send("UNSUB 1");
+            second.send("UNSUB 1");
+
+            List<String> received = new ArrayList<>(first.flush("PONG"));
+            received.addAll(second.flush("PONG"));
+            assertThat(received).hasSize(5_000).doesNotHaveDuplicates();
+        }
+    }
+
+    private static WireClient connected(int port, String commands) throws IOException {
+        var client = WireClient.greeted(port);
+        assertThat(client.flush("CONNECT {\"verbose\":false}|" + commands)).isEmpty();
+        return client;
     }
 
     private static boolean greets(int port) {

@@ -93,7 +93,9 @@ public enum Op {
     STAGE_PLUGIN(60),
 
     // The publishes that a broker node has refused.
-    REFUSED_PUBLISHES(61);
+    REFUSED_PUBLISHES(61),
+    // The counts of a shared subscription, from feature level 23 on.
+    GROUP_PROGRESS(62);
 
     private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
 

@@ -24,6 +24,8 @@ import io.mortise.kernel.session.LendingFrames.OpenConfirmed;
 import io.mortise.kernel.session.LendingFrames.Opened;
 import io.mortise.kernel.session.LendingFrames.ReturnSession;
 import io.mortise.kernel.session.LendingFrames.Unstored;
+import io.mortise.kernel.session.LookupFrames.FindGroupProgress;
+import io.mortise.kernel.session.LookupFrames.FoundProgress;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.stream.Encoded;
 import io.mortise.kernel.stream.NodeStream;
@@ -36,6 +38,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,6 +74,8 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private static final int MAX_SAVES_PER_ROUND = 5_000;
 
     private static final int MAX_OPENS = 2_048;
+
+    private static final int MAX_GROUP_QUERIES = 64;
 
     final DeliveryServices services;
     final LoopContexts contexts;
@@ -96,11 +103,24 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private final Registration ticking;
     private volatile @Nullable NodeStream stream;
     private volatile Map.@Nullable Entry<NodeStream, List<MessageLane>> lanes;
+    private final BooleanSupplier reportsGroups;
+    private final Uplink.Lane groupQueries;
     private volatile long term;
     private volatile boolean activeHeapIsFull;
 
+    /**
+     * Creates the sessions of a broker node.
+     *
+     * @param reportsGroups true if the feature level allows {@link FindGroupProgress}
+     */
     public BorrowedSessions(
-            DeliveryServices services, Uplink uplink, SessionMetadata metadata, Metrics metrics) {
+            DeliveryServices services,
+            Uplink uplink,
+            SessionMetadata metadata,
+            BooleanSupplier reportsGroups,
+            Metrics metrics) {
+        this.reportsGroups = reportsGroups;
+        this.groupQueries = uplink.lane(MAX_GROUP_QUERIES);
         this.uplink = uplink;
         this.metadata = metadata;
         this.services = services;
@@ -141,6 +161,18 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     /** Sets whether the active node refuses new state. */
     public void activeHeap(boolean full) {
         activeHeapIsFull = full;
+    }
+
+    @Override
+    public CompletionStage<GroupProgress> groupProgress(TenantId tenant, AddressFilter shared) {
+        if (!reportsGroups.getAsBoolean()) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(
+                            Reason.UNSUPPORTED, "the cluster is not fully upgraded yet"));
+        }
+        return groupQueries
+                .call(new FindGroupProgress(tenant, shared))
+                .thenApply(body -> FoundProgress.read(body).progress());
     }
 
     @Override

@@ -6,9 +6,11 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.mirror.MirrorSource;
+import io.mortise.kernel.session.LookupFrames.FindGroupProgress;
 import io.mortise.kernel.session.LookupFrames.FindNewestTable;
 import io.mortise.kernel.session.LookupFrames.FindRetained;
 import io.mortise.kernel.session.LookupFrames.Found;
+import io.mortise.kernel.session.LookupFrames.FoundProgress;
 import io.mortise.kernel.session.LookupFrames.LoadRetained;
 import io.mortise.kernel.session.LookupFrames.LoadTable;
 import io.mortise.kernel.session.LookupFrames.LoadedRetained;
@@ -31,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Answers a broker node's requests for retained messages and position tables. Confined to its
- * stream's event loop.
+ * Answers a broker node's requests for retained messages, position tables and the counts of shared
+ * subscriptions. Confined to its stream's event loop.
  */
 record LentLookups(SessionRegistry registry, MirrorSource mirrors, LoopTurn turn) {
     /** A page includes this many bytes of the messages that are in memory. */
@@ -50,6 +52,13 @@ record LentLookups(SessionRegistry registry, MirrorSource mirrors, LoopTurn turn
                                         .load(it.tenant(), it.id())
                                         .thenApplyAsync(this::response, turn::execute)));
         stream.on(Op.NEWEST_TABLE, FindNewestTable::read, this::newestTable);
+        stream.on(
+                Op.GROUP_PROGRESS,
+                FindGroupProgress::read,
+                (it, reply) ->
+                        reply.sendWhenDone(
+                                registry.groupProgress(it.tenant(), it.filter())
+                                        .thenApplyAsync(FoundProgress::new, turn::execute)));
     }
 
     private void search(FindRetained request, Reply reply) {

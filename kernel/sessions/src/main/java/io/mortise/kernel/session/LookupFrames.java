@@ -9,6 +9,7 @@ import io.mortise.kernel.stream.Request;
 import io.mortise.kernel.stream.Wire;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Sessions.GroupProgress;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -162,5 +163,35 @@ final class LookupFrames {
 
     private static @Nullable String getLastText(ByteBuf in) {
         return in.isReadable() ? Wire.getText(in) : null;
+    }
+
+    /** Asks for the counts of a shared subscription. */
+    record FindGroupProgress(TenantId tenant, AddressFilter filter) implements Request {
+        static FindGroupProgress read(ByteBuf in) {
+            return new FindGroupProgress(
+                    SessionWire.getTenant(in), new AddressFilter(Wire.getText(in)));
+        }
+
+        @Override
+        public Op op() {
+            return Op.GROUP_PROGRESS;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            Wire.putText(SessionWire.putTenant(out, tenant), filter.text());
+        }
+    }
+
+    /** The response to {@link FindGroupProgress}. */
+    record FoundProgress(GroupProgress progress) implements Body {
+        static FoundProgress read(ByteBuf in) {
+            return new FoundProgress(new GroupProgress(in.readLong(), in.readLong()));
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeLong(progress.arrived()).writeLong(progress.finished());
+        }
     }
 }

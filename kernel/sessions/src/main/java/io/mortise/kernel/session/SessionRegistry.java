@@ -417,6 +417,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     @Override
+    public CompletionStage<GroupProgress> groupProgress(TenantId tenant, AddressFilter shared) {
+        return groups().progress(tenant, shared);
+    }
+
+    @Override
     public boolean hasSubscribers(TenantId tenant, Address address) {
         return !open || !borrowers.isEmpty() || services.filters().mayMatch(tenant, address);
     }

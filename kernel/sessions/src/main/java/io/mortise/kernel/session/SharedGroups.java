@@ -15,6 +15,8 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Sessions;
+import io.mortise.spi.broker.Sessions.GroupProgress;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueDelivery;
@@ -24,6 +26,8 @@ import io.mortise.spi.queue.QueueSpec;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -189,6 +193,19 @@ final class SharedGroups implements SessionGroups {
                                 joining.completed(refusal);
                             }
                         });
+    }
+
+    /** See {@link Sessions#groupProgress}. */
+    CompletionStage<GroupProgress> progress(TenantId tenant, AddressFilter filter) {
+        NamedQueue queue = filter.shared() ? queues.find(tenant, filter.text()) : null;
+        return queue == null
+                ? CompletableFuture.completedFuture(new GroupProgress(0, 0))
+                : queue.counts(Runnable::run)
+                        .thenApply(
+                                it ->
+                                        new GroupProgress(
+                                                it.arrived(),
+                                                it.arrived() - it.ready() - it.inFlight()));
     }
 
     UnstoredShares unstored() {

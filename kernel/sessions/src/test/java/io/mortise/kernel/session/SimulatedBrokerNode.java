@@ -72,7 +72,8 @@ final class SimulatedBrokerNode {
         this.uplink = new Uplink(scheduler::execute);
         this.mirrors = new Mirrors(services, uplink, topics::opened, 20_000, world.metrics);
         this.sessions =
-                new BorrowedSessions(services, uplink, SessionMetadata.EMPTY, world.metrics);
+                new BorrowedSessions(
+                        services, uplink, SessionMetadata.EMPTY, () -> true, world.metrics);
     }
 
     Borrower borrower() {

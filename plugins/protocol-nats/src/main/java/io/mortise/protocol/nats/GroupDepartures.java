@@ -4,10 +4,11 @@ package io.mortise.protocol.nats;
 
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
-import io.mortise.spi.queue.Queue;
-import io.mortise.spi.queue.QueueCounts;
-import io.mortise.spi.queue.Queues;
+import io.mortise.spi.broker.Sessions;
+import io.mortise.spi.broker.Sessions.GroupProgress;
 import io.netty.channel.EventLoop;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
@@ -19,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 final class GroupDepartures {
     private static final long POLL_MILLIS = 10;
 
-    /** Ends the wait for messages that the member does not get, because it may not read them. */
+    /** Ends the wait if the member may not read the messages, or the counts are unavailable. */
     private static final int MAX_IDLE_POLLS = 500;
 
-    private record Group(TenantId tenant, String name) {}
+    private record Group(TenantId tenant, AddressFilter filter) {}
 
     /** A departing member. Its methods are called on its event loop. */
     interface Member {
@@ -34,14 +35,14 @@ final class GroupDepartures {
         void leave();
     }
 
-    private final Queues queues;
+    private final Sessions sessions;
 
-    GroupDepartures(Queues queues) {
-        this.queues = queues;
+    GroupDepartures(Sessions sessions) {
+        this.sessions = sessions;
     }
 
     void depart(TenantId tenant, AddressFilter filter, EventLoop loop, Member member) {
-        new Departure(new Group(tenant, filter.text()), loop, member).poll();
+        new Departure(new Group(tenant, filter), loop, member).poll();
     }
 
     private final class Departure {
@@ -60,34 +61,25 @@ final class GroupDepartures {
         }
 
         void poll() {
-            Queue queue = queues.find(group.tenant(), group.name());
-            if (queue == null) {
-                member.leave();
-                return;
-            }
             var _ =
-                    queue.counts(loop)
-                            .whenComplete(
-                                    (counts, failure) -> {
-                                        if (failure == null && mustStay(counts)) {
-                                            var _ =
-                                                    loop.schedule(
-                                                            this::poll,
-                                                            POLL_MILLIS,
-                                                            TimeUnit.MILLISECONDS);
-                                        } else {
-                                            member.leave();
-                                        }
-                                    });
+                    sessions.groupProgress(group.tenant(), group.filter())
+                            .whenCompleteAsync((progress, _) -> decide(progress), loop);
         }
 
-        private boolean mustStay(QueueCounts counts) {
+        private void decide(@Nullable GroupProgress progress) {
+            if (progress == null ? ++idlePolls < MAX_IDLE_POLLS : mustStay(progress)) {
+                var _ = loop.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                member.leave();
+            }
+        }
+
+        private boolean mustStay(GroupProgress progress) {
             long delivered = member.deliveredMessages();
-            targetMessages = Math.min(targetMessages, counts.arrived());
+            targetMessages = Math.min(targetMessages, progress.arrived());
             idlePolls = delivered > previousMessages || member.isCongested() ? 0 : idlePolls + 1;
             previousMessages = delivered;
-            return counts.arrived() - counts.ready() - counts.inFlight() < targetMessages
-                    && idlePolls < MAX_IDLE_POLLS;
+            return progress.finished() < targetMessages && idlePolls < MAX_IDLE_POLLS;
         }
     }
 }

@@ -7,9 +7,11 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.StatelessProtocolContext;
+import io.mortise.spi.protocol.StatelessProtocolProvider;
 
 /** The entry point of the plugin. */
-public final class NatsProtocol implements ProtocolProvider {
+public final class NatsProtocol implements ProtocolProvider, StatelessProtocolProvider {
     private static final int DEFAULT_PORT = 4222;
     private static final int LOGIN_TIMEOUT_SECONDS = 30;
 
@@ -20,5 +22,10 @@ public final class NatsProtocol implements ProtocolProvider {
                 new ListenerSpec("nats", DEFAULT_PORT, Detector.ANY, LOGIN_TIMEOUT_SECONDS),
                 server);
         return server;
+    }
+
+    @Override
+    public Protocol startStateless(StatelessProtocolContext context) {
+        return start(context);
     }
 }

@@ -13,10 +13,12 @@ import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.TopicNaming;
 
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The running protocol, and the services that its connections share. Thread-safe. */
@@ -33,7 +35,7 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
     NatsServer(ProtocolContext context) {
         this.context = context;
         this.settings = NatsSettings.of(context.config());
-        this.departures = new GroupDepartures(context.queues());
+        this.departures = new GroupDepartures(context.broker().sessions());
         NatsLoop.Counters counters = NatsLoop.Counters.register(context.metrics());
         this.loops = new ServedLoops<>(executor -> new NatsLoop(executor, counters));
         context.metrics()
@@ -50,6 +52,15 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
 
     GroupDepartures departures() {
         return departures;
+    }
+
+    /** Runs a task once this node shows all messages that are committed now. */
+    void afterCommitted(Executor loop, Runnable task) {
+        if (context instanceof StatelessProtocolContext brokerNode) {
+            brokerNode.sync(loop, task);
+        } else {
+            task.run();
+        }
     }
 
     /** Returns an id that an MQTT client cannot guess, since it could take the session over. */

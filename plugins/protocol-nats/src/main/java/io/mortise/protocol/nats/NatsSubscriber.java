@@ -162,9 +162,13 @@ final class NatsSubscriber implements Receiver {
 
     /** Runs a task after the messages so far were delivered, except those of queue groups. */
     void afterDeliveries(Runnable task) {
-        if (client.isDelivering()) {
-            client.session().afterDeliveries(task);
-        }
+        server.afterCommitted(
+                loop.executor(),
+                () -> {
+                    if (client.isDelivering()) {
+                        client.session().afterDeliveries(task);
+                    }
+                });
     }
 
     private void remove(Sid sid) {

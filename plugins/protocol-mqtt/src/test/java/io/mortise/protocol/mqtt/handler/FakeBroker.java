@@ -7,6 +7,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
@@ -194,6 +195,11 @@ final class FakeBroker implements BrokerStub, SecurityStub, Sessions, MemoryBudg
             Receiver receiver,
             OpenCallback callback) {
         open(request, receiver, callback);
+    }
+
+    @Override
+    public CompletionStage<GroupProgress> groupProgress(TenantId tenant, AddressFilter shared) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

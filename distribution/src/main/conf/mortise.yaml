@@ -18,7 +18,8 @@
 # docs/connectors/nodes.md) or both; or only journal (see docs/administration/journal-groups.md).
 # roles: [meta, journal, broker]
 
-# The number of threads that serve the connections of each protocol plugin. The default is 2, or 1 on a single core.
+# The number of threads that serve the connections of each protocol plugin. The default is half of the cores,
+# but at most one for each 128 MB of heap, and at least 2 unless there is only one core.
 # eventLoops: 2
 
 # The ports on which clients connect. An address other than loopback requires a user and security.anonymous: false.

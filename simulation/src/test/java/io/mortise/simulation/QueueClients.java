@@ -60,7 +60,7 @@ final class QueueClients {
     }
 
     private static Standby newStandby(NodeProcess node) {
-        var registry = new QueueRegistry(node.services(), node.metrics);
+        var registry = new QueueRegistry(node.services(), node.metrics, 1);
         var follower =
                 new StateFollower(
                         List.of(registry.stateLog()),

@@ -271,7 +271,7 @@ final class QueueHistory {
                         buffers,
                         new Postings(
                                 life.topics, life.scheduler, postings, life.metrics, 2, 2_000));
-        registry = new QueueRegistry(services, life.metrics);
+        registry = new QueueRegistry(services, life.metrics, 1);
         await(registry.start());
         publisher =
                 new DeliveryLoops(services)

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.EventLoops;
 
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -98,9 +99,8 @@ final class ConfigScanner {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 addValues(inventory, name + "." + entry.getKey(), entry.getValue());
             }
-        } else if (name.endsWith(".eventLoops")
-                && value.equals(Math.min(2, Runtime.getRuntime().availableProcessors()))) {
-            inventory.add(name, "2, or 1 on a single core");
+        } else if (name.endsWith(".eventLoops") && value.equals(EventLoops.ofThisProcess())) {
+            inventory.add(name, "by the cores and the heap");
         } else if (!String.valueOf(value).startsWith("mortise.yaml")) { // A position in the file.
             inventory.add(name, String.valueOf(value));
         }

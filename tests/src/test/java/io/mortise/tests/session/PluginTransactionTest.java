@@ -121,7 +121,7 @@ final class PluginTransactionTest {
                                 () -> true)
                         .publisher(Principal.ANONYMOUS, "", scheduler::execute, () -> {});
         var positions = new Positions(services, new StateCounters(metrics));
-        queues = new QueueRegistry(services, metrics);
+        queues = new QueueRegistry(services, metrics, 1);
         transactions =
                 new PluginTransactions(
                         services,

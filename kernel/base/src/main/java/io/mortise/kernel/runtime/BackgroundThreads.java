@@ -35,9 +35,9 @@ public final class BackgroundThreads implements Executor {
         this.name = name;
     }
 
-    /** Returns the recommended number of concurrent tasks: half the processors, from 1 to 4. */
+    /** Returns the recommended number of concurrent tasks: half the processors, and at least 1. */
     public static int recommendedParallelism() {
-        return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+        return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
     @Override

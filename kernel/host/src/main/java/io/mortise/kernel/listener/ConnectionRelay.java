@@ -53,7 +53,6 @@ public final class ConnectionRelay implements AutoCloseable {
     static final String NAME = "relay";
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelay.class);
-    private static final int MAX_LOOPS = 4;
 
     /**
      * Limits the TLS handshakes that the active node does at a time for one event loop of the
@@ -85,11 +84,10 @@ public final class ConnectionRelay implements AutoCloseable {
     private volatile @Nullable RelayTarget target;
     private volatile Map<String, String> greetings = Map.of();
 
-    public ConnectionRelay(int nodeId, Listeners listeners) {
+    public ConnectionRelay(int nodeId, Listeners listeners, int eventLoops) {
         this.nodeId = nodeId;
         this.listeners = listeners;
-        int count = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
-        this.loops = listeners.open(NAME, count, ConnectionRelay.class.getClassLoader());
+        this.loops = listeners.open(NAME, eventLoops, ConnectionRelay.class.getClassLoader());
         loops.startLoops();
     }
 

@@ -17,8 +17,8 @@ import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -287,8 +287,8 @@ public final class Listeners implements AutoCloseable {
         }
     }
 
-    Registration watch(String pluginId, EventLoopGroup group, ChannelGroup channels) {
-        return watchdog.watch(pluginId, group, channels);
+    Registration watch(String pluginId, EventLoopGroup group, Predicate<EventExecutor> inUse) {
+        return watchdog.watch(pluginId, group, inUse);
     }
 
     /** Returns the claims on all listeners of a protocol, newest first. */

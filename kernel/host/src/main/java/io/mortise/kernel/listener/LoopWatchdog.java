@@ -13,17 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Logs event loops that are blocked, which stalls all their connections. Each {@link #tick} submits
- * a probe task to the loops of plugins that have connections.
+ * a probe task to the loops that are in use.
  */
 final class LoopWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(LoopWatchdog.class);
@@ -46,13 +47,13 @@ final class LoopWatchdog {
     /**
      * Watches the event loops of a group.
      *
-     * @param connections the group's connections; no probes are sent while it is empty
+     * @param inUse selects the loops to probe. A probe would start the thread of an unused loop
      */
-    Registration watch(String pluginId, EventLoopGroup group, Collection<?> connections) {
-        List<Watched> added = new java.util.ArrayList<>();
+    Registration watch(String pluginId, EventLoopGroup group, Predicate<EventExecutor> inUse) {
+        List<Watched> added = new ArrayList<>();
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor executor) {
-                added.add(new Watched(pluginId, executor, connections));
+                added.add(new Watched(pluginId, executor, inUse));
             }
         }
         watched.addAll(added);
@@ -88,15 +89,15 @@ final class LoopWatchdog {
     private final class Watched {
         private final String pluginId;
         private final SingleThreadEventExecutor loop;
-        private final Collection<?> connections;
+        private final Predicate<EventExecutor> inUse;
         private volatile boolean alive = true;
         private long askedNanos;
         private boolean reported;
 
-        Watched(String pluginId, SingleThreadEventExecutor loop, Collection<?> connections) {
+        Watched(String pluginId, SingleThreadEventExecutor loop, Predicate<EventExecutor> inUse) {
             this.pluginId = pluginId;
             this.loop = loop;
-            this.connections = connections;
+            this.inUse = inUse;
         }
 
         /**
@@ -117,7 +118,7 @@ final class LoopWatchdog {
         }
 
         private void ask(long now) {
-            if (!connections.isEmpty() && !loop.isShuttingDown()) {
+            if (inUse.test(loop) && !loop.isShuttingDown()) {
                 askedNanos = now;
                 alive = false;
                 loop.execute(() -> alive = true);

@@ -15,7 +15,7 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.EventLoopGroup;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -118,7 +118,9 @@ public final class PluginListeners implements Registration {
 
     private void use(PluginLoops started) {
         loops = started;
-        watch = listeners.watch(id, started.group(), channels);
+        watch =
+                listeners.watch(
+                        id, started.group(), loop -> !channels.isEmpty() && started.wasUsed(loop));
     }
 
     PluginLoops loops() {
@@ -132,6 +134,9 @@ public final class PluginListeners implements Registration {
     /** Makes {@link #close} close a channel of one of the loops. */
     void track(Channel channel) {
         channels.add(channel);
+        if (channel.isRegistered()) {
+            loops().markUsed(channel.eventLoop());
+        }
     }
 
     /** Visits every client that is connected to this plugin. */
@@ -213,10 +218,10 @@ public final class PluginListeners implements Registration {
 
     /** Registers an accepted channel with one of the loops. */
     ChannelFuture adopt(Channel channel) {
-        EventLoopGroup loopGroup = loops().group();
+        EventLoop loop = loops().group().next();
+        loops().markUsed(loop);
         channels.add(channel);
-        return loopGroup
-                .register(channel)
+        return loop.register(channel)
                 .addListener(
                         registered -> {
                             if (!registered.isSuccess()) {

@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -37,6 +39,7 @@ final class PluginLoops {
     private final LoopThreads threads;
     private final EventLoopGroup group;
     private final Map<EventExecutor, LoopTraffic> traffic = new HashMap<>();
+    private final Set<EventExecutor> used = ConcurrentHashMap.newKeySet();
     private final @Nullable ClientAdmissions admissions;
 
     /** The class loaders of the runs that use the loops, oldest first. Guarded by this. */
@@ -63,6 +66,17 @@ final class PluginLoops {
 
     LoopTraffic traffic(EventLoop loop) {
         return requireNonNull(traffic.get(loop));
+    }
+
+    void markUsed(EventLoop loop) {
+        used.add(loop);
+    }
+
+    /**
+     * Returns true if a loop has been given a connection. The threads of the others do not start.
+     */
+    boolean wasUsed(EventExecutor loop) {
+        return used.contains(loop);
     }
 
     EventLoopGroup group() {

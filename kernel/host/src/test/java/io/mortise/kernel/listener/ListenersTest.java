@@ -109,7 +109,7 @@ class ListenersTest {
                 };
         var options = new ConnectionRelay.AdminOptions(new byte[0], why -> why.getBytes(UTF_8));
         try (var plugin = plugin("admin");
-                var relay = new ConnectionRelay(0, listeners)) {
+                var relay = new ConnectionRelay(0, listeners, 2)) {
             plugin.listen(new ListenerSpec("admin", 0, Detector.ANY, 5), accepted::add);
             relay.relayTo(silent);
             try (Socket socket = connect("admin")) {

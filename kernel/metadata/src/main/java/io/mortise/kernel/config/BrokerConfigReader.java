@@ -61,8 +61,7 @@ public final class BrokerConfigReader {
     private BrokerConfig read(Section root) throws ConfigException {
         int nodeId = root.integer("nodeId", 0, 0, Integer.MAX_VALUE);
         Roles roles = roles(root);
-        int cores = Runtime.getRuntime().availableProcessors();
-        int eventLoops = root.integer("eventLoops", Math.min(2, cores), 1, 1_024);
+        int eventLoops = root.integer("eventLoops", EventLoops.ofThisProcess(), 1, 1_024);
         Map<String, ListenerConfig> listeners =
                 new ListenersReader(file).read(root.section("listeners"));
         TopicPolicy topics = topics(root.section("topics"));

@@ -21,6 +21,7 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
@@ -65,8 +66,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     /** The name prefix that is reserved for the broker's internal queues. */
     private static final String OWN = "$";
 
-    /** The number of executors over which a tenant's queues are spread. */
-    private static final int EXECUTORS_PER_TENANT = 4;
+    private static final int MIN_EXECUTORS = 4;
 
     /** The approximate total number of partitions in one batch of resumed queues. */
     private static final int RESUMED_PLACES = 8_192;
@@ -77,6 +77,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private record ExecutorKey(TenantId tenant, int index) {}
 
     private final DeliveryServices services;
+    private final int executorsPerTenant;
     private final QueueCounters counters;
     private final QueueEvents events = new QueueEvents();
     private final StateLog<QueueRecord> log;
@@ -89,8 +90,15 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private volatile boolean open;
     private @Nullable Registration tidying;
 
-    /** Creates a registry that is empty until {@link #start} is called. */
-    public QueueRegistry(DeliveryServices services, Metrics metrics) {
+    /**
+     * Creates a registry that is empty until {@link #start} is called.
+     *
+     * @param parallelism the number of threads that a tenant's queues should be able to use. Each
+     *     executor gets the same number of shards, so it is rounded down to a power of two
+     */
+    public QueueRegistry(DeliveryServices services, Metrics metrics, int parallelism) {
+        this.executorsPerTenant =
+                Integer.highestOneBit(Math.clamp(parallelism, MIN_EXECUTORS, StateRecords.SHARDS));
         this.services = services;
         this.topicQueues = new SourcedQueues(this, services.topics());
         this.counters = new QueueCounters(metrics, this::oldestSeconds);
@@ -234,8 +242,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     }
 
     private NamedQueue make(String key, QueueSpec spec, @Nullable QueueSource source) {
-        ExecutorKey at =
-                new ExecutorKey(spec.tenant(), log.shard(key).index % EXECUTORS_PER_TENANT);
+        ExecutorKey at = new ExecutorKey(spec.tenant(), log.shard(key).index % executorsPerTenant);
         QueueRetentionHolds shared =
                 holds.computeIfAbsent(
                         at,

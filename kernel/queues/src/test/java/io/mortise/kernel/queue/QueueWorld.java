@@ -100,7 +100,7 @@ final class QueueWorld {
     /** Makes each later crash a failover to a node that has followed the state log. */
     void followWithPassiveNode(long seed) {
         DeliveryServices own = services();
-        var queues = new QueueRegistry(own, metrics);
+        var queues = new QueueRegistry(own, metrics, 1);
         standby =
                 new Standby(
                         own,
@@ -112,7 +112,7 @@ final class QueueWorld {
     private QueueRegistry start(DeliveryServices with, @Nullable QueueRegistry followed) {
         services = with;
         client = new Someone();
-        QueueRegistry made = followed == null ? new QueueRegistry(services, metrics) : followed;
+        QueueRegistry made = followed == null ? new QueueRegistry(services, metrics, 1) : followed;
         boolean[] started = new boolean[1];
         made.start().thenRun(() -> started[0] = true);
         run(200);

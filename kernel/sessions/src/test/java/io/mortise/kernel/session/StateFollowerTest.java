@@ -39,7 +39,7 @@ class StateFollowerTest {
     private final SessionRegistry passive =
             new SessionRegistry(
                     services,
-                    new QueueRegistry(services, world.metrics),
+                    new QueueRegistry(services, world.metrics, 1),
                     world.random,
                     world.metrics);
     private final RetainedStore retained = (RetainedStore) passive.copies();

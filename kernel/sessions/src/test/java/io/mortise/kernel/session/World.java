@@ -202,7 +202,7 @@ final class World {
                                     new HeldLimits(1_000, 1_000, 64 << 20),
                                     metrics));
         }
-        var queues = new QueueRegistry(own, metrics);
+        var queues = new QueueRegistry(own, metrics, 1);
         return new Node(
                 own,
                 queues,

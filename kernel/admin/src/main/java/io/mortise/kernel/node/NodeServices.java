@@ -12,8 +12,10 @@ import io.mortise.kernel.plugin.PluginKind;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.ServiceLoader.Provider;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,19 +24,28 @@ import java.util.stream.Stream;
 public final class NodeServices {
     private final List<NodeService> services;
 
-    /** Creates the services that are registered for each of the given interfaces. */
+    /** Creates the services that are registered for any of the given interfaces, each once. */
     public NodeServices(List<Class<? extends NodeService>> contracts) {
         this.services =
                 contracts.stream()
-                        .flatMap(NodeServices::load)
+                        .flatMap(NodeServices::providers)
+                        .collect(
+                                Collectors.toMap(
+                                        Provider::type,
+                                        it -> it,
+                                        (first, _) -> first,
+                                        LinkedHashMap::new))
+                        .values()
+                        .stream()
+                        .<NodeService>map(Provider::get)
                         .sorted(Comparator.comparingInt(NodeService::order))
                         .toList();
     }
 
-    private static Stream<NodeService> load(Class<? extends NodeService> contract) {
+    private static Stream<? extends Provider<? extends NodeService>> providers(
+            Class<? extends NodeService> contract) {
         return ServiceLoader.load(contract, contract.getClassLoader()).stream()
-                .filter(it -> !Features.installed().excludes(it.type()))
-                .map(ServiceLoader.Provider::get);
+                .filter(it -> !Features.installed().excludes(it.type()));
     }
 
     public List<NodeService> all() {

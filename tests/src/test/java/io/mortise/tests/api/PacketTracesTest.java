@@ -86,13 +86,14 @@ class PacketTracesTest {
         assertThat(trace.at("/packets/6/value").asText())
                 .isEqualTo("\u001b\n\u001b" + "é".repeat(126));
         assertThat(trace.at("/packets/6/valueBytes").asInt()).isEqualTo(1_003);
-        connect("pump", "token-as-name", "secret").disconnect();
-        assertThat(api.await("/traces/" + id, it -> it.path("recorded").asInt() == 13).toString())
+        assertThatThrownBy(() -> connect("pump", "token-as-name", "secret"))
+                .isInstanceOf(Mqtt5ConnAckException.class);
+        assertThat(api.await("/traces/" + id, it -> it.path("recorded").asInt() == 12).toString())
                 .doesNotContain("secret", "token-as-name");
         api.command(0, "trace", "stop", id);
         connect("pump", "device", "secret").disconnect();
         assertThat(api.command(0, "trace", "show", id, "--follow"))
-                .hasLineCount(13)
+                .hasLineCount(12)
                 .contains("in PUBLISH qos=1", "topic=\"plant/a\"")
                 .doesNotContain("\u001b");
     }

@@ -106,8 +106,12 @@ class RetainedBridgeTest {
 
             broker.connector("out", PLUGIN, "valve", settings(old, "sink", true));
             awaitRetained(old.port(), Map.of("valve/b", "open", "valve/c", "shut"));
-            String source = "{\"type\": \"source\", \"url\": \"%s\", \"filter\": \"valve/#\"}";
-            receiver.connector("in", PLUGIN, "", source.formatted(old.url()));
+            receiver.connector(
+                    "in",
+                    PLUGIN,
+                    "",
+                    "{\"type\": \"source\", \"url\": \"%s\", \"filter\": \"valve/#\"}"
+                            .formatted(old.url()));
             awaitRetained(receiver.mqttPort(), Map.of("valve/b", "open", "valve/c", "shut"));
 
             Mqtt5Publish open = receiver.receive("valve/b", 1, () -> {}).getFirst();

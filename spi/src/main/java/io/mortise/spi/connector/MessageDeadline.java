@@ -69,12 +69,9 @@ public final class MessageDeadline {
                 : startMillis + lifetimeMillis;
     }
 
-    /**
-     * Returns the headers with a deadline in place of an earlier one, or unchanged for {@link
-     * #NONE}.
-     */
+    /** Returns the headers with a deadline, or unchanged if theirs is not later. */
     public static List<Header> with(List<Header> headers, long deadline) {
-        if (deadline == NONE) {
+        if (deadline == NONE || of(headers) <= deadline) {
             return headers;
         }
         List<Header> changed = without(headers);

@@ -19,8 +19,8 @@ public final class HeaderNames {
 
     /**
      * The time at which the message expires, in milliseconds since the Unix epoch, as decimal text.
-     * Any writer may set it, so it carries a lifetime through connectors and through Kafka. {@link
-     * #EXPIRY} takes precedence.
+     * A producer or source may set it, so it carries a lifetime through connectors and through
+     * Kafka. If {@link #EXPIRY} is present too, the earlier time applies.
      *
      * @since 1.4
      */

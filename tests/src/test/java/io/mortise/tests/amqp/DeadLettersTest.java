@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Where messages go that nobody acknowledged, and what they tell of it. */
@@ -70,6 +71,25 @@ class DeadLettersTest {
         all.putIfAbsent("x-dead-letter-exchange", "dlx");
         all.putIfAbsent("x-dead-letter-routing-key", "dead");
         return channel.queueDeclare("", false, true, false, all).getQueue();
+    }
+
+    @Test
+    void theHeaderForDeadlinesOfOtherProtocolsExpiresNoDeadLetter() throws Exception {
+        String queue = declare(Map.of());
+        channel.basicPublish(
+                "",
+                queue,
+                new BasicProperties.Builder().headers(Map.of("__mortise.expires", "1")).build(),
+                new byte[1]);
+        channel.waitForConfirmsOrDie();
+
+        channel.basicReject(channel.basicGet(queue, false).getEnvelope().getDeliveryTag(), false);
+
+        var letters = new LinkedBlockingQueue<BasicProperties>();
+        channel.basicConsume(dead, true, (_, it) -> letters.add(it.getProperties()), _ -> {});
+        assertThat(letters.poll(1, TimeUnit.MINUTES))
+                .extracting(it -> it.getHeaders().get("__mortise.expires"))
+                .hasToString("1");
     }
 
     private void publish(String queue, BasicProperties properties, String... bodies)

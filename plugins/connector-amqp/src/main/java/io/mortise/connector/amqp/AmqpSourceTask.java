@@ -11,6 +11,7 @@ import io.mortise.connector.amqp.ConsumerChannel.Received;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.InputGap;
+import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -227,6 +228,12 @@ final class AmqpSourceTask implements SourceTask {
 
     private SourceRecord record(String queue, Delivery delivery, List<Header> headers)
             throws RetriableException {
+        // A stream keeps its messages regardless of their expiration.
+        long deadline =
+                streams
+                        ? MessageDeadline.NONE
+                        : PropertyMapping.deadline(
+                                delivery.getProperties(), context.plugin().clock().wallMillis());
         String exchange = delivery.getEnvelope().getExchange();
         String routingKey = delivery.getEnvelope().getRoutingKey();
         headers.add(new Header(PropertyMapping.EXCHANGE, exchange.getBytes(UTF_8)));
@@ -237,7 +244,7 @@ final class AmqpSourceTask implements SourceTask {
                 -1,
                 RoutingKeys.recordKey(routingKey),
                 delivery.getBody(),
-                headers,
+                MessageDeadline.with(headers, deadline),
                 position(queue, delivery));
     }
 

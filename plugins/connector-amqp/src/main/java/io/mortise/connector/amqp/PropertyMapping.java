@@ -124,6 +124,17 @@ final class PropertyMapping {
         }
     }
 
+    /**
+     * Returns the deadline of a message that arrives now. RabbitMQ does not say how long it has
+     * waited.
+     */
+    static long deadline(BasicProperties properties, long nowMillis) {
+        String expiration = properties.getExpiration();
+        return expiration != null && expiration.matches("[0-9]{1,18}")
+                ? nowMillis + Long.parseLong(expiration)
+                : MessageDeadline.NONE;
+    }
+
     /** Returns true if a text has the character that replaces invalid bytes. */
     static boolean isReplaced(String text) {
         return text.indexOf('\ufffd') >= 0;

@@ -53,6 +53,7 @@ class AmqpBrokerTest {
                         .messageId("m1")
                         .priority(3)
                         .userId("guest")
+                        .expiration("3600000")
                         .headers(
                                 Map.of(
                                         "weight",
@@ -77,6 +78,12 @@ class AmqpBrokerTest {
             assertThat(broker.read("orders", 1))
                     .extracting(it -> it.key() + "=" + it.value())
                     .containsExactly("eu/new=tea");
+            assertThat(
+                            broker.read("orders", 1)
+                                    .getFirst()
+                                    .headers()
+                                    .lastHeader("__mortise.expires"))
+                    .isNotNull();
             GetResponse back = awaitOne(out);
             assertThat(back.getEnvelope().getRoutingKey()).isEqualTo("orders.eu.new");
             assertThat(back.getProps())

@@ -10,12 +10,16 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** The expiry of MQTT messages between two brokers, as from an edge to a cloud and back. */
 @Tag("system")
@@ -56,6 +60,34 @@ class ExpiryTest {
                                     "",
                                     "{\"type\": \"source\", \"source.topics\": \"valve\", \"bootstrap.servers\": \"%s\"}"
                                             .formatted(from.bootstrap())));
+        }
+    }
+
+    @Test
+    void aDeadlineHoldsWhateverTheTimestampAndFitsTheInterval() throws Exception {
+        long now = System.currentTimeMillis();
+        try (var broker = start("only");
+                var producer =
+                        new KafkaProducer<>(
+                                Map.<String, Object>of("bootstrap.servers", broker.bootstrap()),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+            ConnectorBroker.Action produce =
+                    () -> {
+                        for (long deadline : new long[] {now - 1, Long.MAX_VALUE - 1}) {
+                            var record =
+                                    new ProducerRecord<>("valve", 0, now + 600_000, "a", "open");
+                            record.headers()
+                                    .add(
+                                            "__mortise.expires",
+                                            Long.toString(deadline).getBytes(UTF_8));
+                            producer.send(record).get();
+                        }
+                    };
+
+            Mqtt5Publish first = broker.receive("valve/#", 1, produce).getFirst();
+
+            assertThat(first.getMessageExpiryInterval()).hasValue(0xFFFF_FFFFL);
         }
     }
 

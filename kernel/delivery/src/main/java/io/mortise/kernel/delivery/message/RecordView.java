@@ -517,7 +517,7 @@ public final class RecordView implements StoredMessage {
     private List<Header> userHeaders() {
         // Each protocol shows the deadline as its own expiry, which a dead letter loses.
         List<Header> read =
-                own.hasDeadline ? MessageDeadline.without(recordHeaders()) : recordHeaders();
+                own.hasDeadline() ? MessageDeadline.without(recordHeaders()) : recordHeaders();
         if (!keyInAddress) {
             read.add(new Header(KEY_PROPERTY, bytes(keyIndex, keyLength)));
         }
@@ -547,6 +547,9 @@ public final class RecordView implements StoredMessage {
     public long remainingExpirySeconds() {
         if (own.lifetimeMillis < 0) {
             return -1;
+        }
+        if (own.hasDeadline()) {
+            return Math.max(1, inSeconds(expiresAtMillis() - nowMillis));
         }
         long waited = Math.max(0, nowMillis - startMillis());
         return Math.max(1, inSeconds(own.lifetimeMillis - waited));

@@ -35,8 +35,8 @@ final class ReservedHeaders {
     /** The lifetime, or -1 if the message never expires. */
     long lifetimeMillis;
 
-    /** True if the lifetime is from {@link HeaderNames#DEADLINE}. */
-    boolean hasDeadline;
+    /** The value of {@link HeaderNames#DEADLINE}, or {@link MessageDeadline#NONE}. */
+    long deadlineMillis;
 
     /** The due time, or 0 if the message is due immediately. */
     long dueMillis;
@@ -58,7 +58,7 @@ final class ReservedHeaders {
         refused = false;
         copy = false;
         lifetimeMillis = -1;
-        hasDeadline = false;
+        deadlineMillis = MessageDeadline.NONE;
         dueMillis = 0;
         priority = 0;
         originLength = -1;
@@ -78,7 +78,7 @@ final class ReservedHeaders {
     /** Returns the expiry time of a record with this timestamp, or {@link Long#MAX_VALUE}. */
     long expiresAtMillis(long timestampMillis) {
         long at = Math.max(timestampMillis, dueMillis) + lifetimeMillis;
-        return lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
+        return Math.min(deadlineMillis, lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at);
     }
 
     /**
@@ -87,13 +87,12 @@ final class ReservedHeaders {
      * @param brokerBuilt false to treat the reserved names as those of the client's own headers
      */
     void load(HeaderCursor headers, boolean brokerBuilt, long timestampMillis) {
-        long deadline = MessageDeadline.NONE;
         while (headers.next()) {
             if (brokerBuilt && is(headers)) {
                 count++;
                 load(headers, (char) headers.buffer().getByte(headers.nameIndex() + 2));
             } else if (isDeadline(headers)) {
-                deadline =
+                deadlineMillis =
                         MessageDeadline.parse(
                                 ByteBufUtil.getBytes(
                                         headers.buffer(),
@@ -101,11 +100,14 @@ final class ReservedHeaders {
                                         Math.max(0, headers.valueLength())));
             }
         }
-        if (deadline != MessageDeadline.NONE && lifetimeMillis < 0) {
+        if (hasDeadline()) {
             long startMillis = Math.max(timestampMillis, dueMillis);
-            lifetimeMillis = Math.max(deadline, startMillis) - startMillis;
-            hasDeadline = true;
+            lifetimeMillis = Math.max(expiresAtMillis(timestampMillis), startMillis) - startMillis;
         }
+    }
+
+    boolean hasDeadline() {
+        return deadlineMillis != MessageDeadline.NONE;
     }
 
     private static boolean isDeadline(HeaderCursor header) {

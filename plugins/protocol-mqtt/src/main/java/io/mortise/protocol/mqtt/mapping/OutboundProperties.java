@@ -23,6 +23,8 @@ import java.util.List;
  * connection at such a character (MQTT 5.0, 1.5.4), and would then never get past the message.
  */
 public final class OutboundProperties {
+    private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
+
     private static final int MAX_BYTES = 0xFFFF;
 
     private final Runnable onSkippedHeader;
@@ -49,7 +51,9 @@ public final class OutboundProperties {
         }
         if (message.remainingExpirySeconds() >= 0) {
             PropertyEncoder.number(
-                    out, Property.MESSAGE_EXPIRY_INTERVAL, message.remainingExpirySeconds());
+                    out,
+                    Property.MESSAGE_EXPIRY_INTERVAL,
+                    Math.min(message.remainingExpirySeconds(), MAX_EXPIRY_SECONDS));
         }
         List<Header> headers = message.headers();
         int once = 0;

@@ -27,6 +27,8 @@ final class HeaderName {
     private static boolean isTaken(String name) {
         return switch (name) {
             case HeaderNames.CONTENT_TYPE, HeaderNames.REPLY_TO, HeaderNames.CORRELATION_ID -> true;
+            // It would stay in the stored properties, and make the dead letter expire too.
+            case HeaderNames.DEADLINE -> true;
             default -> name.startsWith(HeaderNames.RESERVED_PREFIX) || isEscaped(name);
         };
     }

@@ -57,6 +57,12 @@ class NatsFailoverTest {
                 transports.assertAllServe(transportPorts.get(id));
             }
 
+            try (var requester = connected(ports.get(brokerNode), "SUB _INBOX.a.* 1")) {
+                assertThat(requester.flush("PUB _INBOX.a.b 1|x")).hasSize(1);
+                assertThat(cluster.node(active).command("topic", "describe", "_INBOX"))
+                        .contains("MEMORY");
+            }
+
             try (var node = NatsPrograms.node(urls, "failover");
                     var c = NatsPrograms.c(folder, urls, "failover");
                     var jnats = new JavaService(JavaService.options(urls));

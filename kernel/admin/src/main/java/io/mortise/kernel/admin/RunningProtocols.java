@@ -7,6 +7,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.protocol.AutomaticTopics;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.Protocol;
@@ -81,6 +82,17 @@ public final class RunningProtocols {
             }
             throw failed;
         }
+    }
+
+    /** Returns the settings that a protocol asks for, or null for the defaults. */
+    public @Nullable TopicSpec automaticTopic(TenantId tenant, String topic) {
+        for (AutomaticTopics protocol : with(AutomaticTopics.class).values()) {
+            TopicSpec spec = protocol.automaticTopic(tenant, topic);
+            if (spec != null) {
+                return spec;
+            }
+        }
+        return exchangeTopic(tenant, topic);
     }
 
     /** See {@link ProtocolExchanges#exchangeTopic}. */

@@ -236,7 +236,7 @@ final class ActiveServices {
                         topics, sessions, queues, quotas::isFull, clock, metrics.kernel());
         logs.spareBacklogsOf(backlogs);
         CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
-        topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
+        topics.specifyAutomaticTopicsWith(protocols::automaticTopic);
         List<TopicReaders> readers =
                 new CopyOnWriteArrayList<>(
                         List.of(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.nats;
 
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topics;
@@ -34,6 +35,10 @@ final class InboxTopic {
 
     private InboxTopic() {}
 
+    static Topics.TopicSpec spec(TenantId tenant) {
+        return new Topics.TopicSpec(tenant, NAME, 1, CONFIGS, false);
+    }
+
     /**
      * Creates the topic if it is missing and the user may read the filter, and runs a task on the
      * connection's event loop. Without the topic, replies are routed like other messages.
@@ -48,7 +53,7 @@ final class InboxTopic {
         }
         var _ =
                 broker.topics()
-                        .create(new Topics.TopicSpec(user.tenant(), NAME, 1, CONFIGS, false))
+                        .create(spec(user.tenant()))
                         .whenCompleteAsync(
                                 (_, failure) -> {
                                     if (failure != null) {

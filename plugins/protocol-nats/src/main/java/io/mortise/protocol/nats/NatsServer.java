@@ -7,8 +7,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.mortise.connections.ServedLoops;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.AutomaticTopics;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
@@ -16,13 +19,15 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.TopicNaming;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The running protocol, and the services that its connections share. Thread-safe. */
-final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
+final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming, AutomaticTopics {
     /** Clients enable features by the server's version. This is the one that the tests compare. */
     private static final String COMPATIBLE_VERSION = "2.9.10";
 
@@ -61,6 +66,15 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming {
         } else {
             task.run();
         }
+    }
+
+    boolean isOnBrokerNode() {
+        return context instanceof StatelessProtocolContext;
+    }
+
+    @Override
+    public Topics.@Nullable TopicSpec automaticTopic(TenantId tenant, String name) {
+        return name.equals(InboxTopic.NAME) ? InboxTopic.spec(tenant) : null;
     }
 
     /** Returns an id that an MQTT client cannot guess, since it could take the session over. */

@@ -94,6 +94,8 @@ final class NatsSubscriber implements Receiver {
                                                                 subject, group, refusal)));
         if (table.contains(filter) || table.sid(name) != null) {
             afterDeliveries(add); // The new sid must not get the filter's earlier messages.
+        } else if (server.isOnBrokerNode()) {
+            add.run(); // The active node creates the topic for replies with the first of them.
         } else {
             InboxTopic.ensure(server.broker(), client, filter.within(), add);
         }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 
 /** The {@code user} commands, which manage users. */
 @Command(
@@ -140,9 +141,10 @@ final class UserCommands {
 
         private static String fromStdin() {
             try {
-                byte[] bytes = System.in.readAllBytes();
-                String text = new String(bytes, StandardCharsets.UTF_8);
+                String text = new UnicodeReader(System.in).readAllAsString();
                 return text.replaceFirst("\\R+\\z", ""); // Spaces may be part of the secret.
+            } catch (CharacterCodingException malformed) {
+                throw CommandFailure.misused("the password is not UTF-8 text: save it as UTF-8");
             } catch (IOException failed) {
                 throw CommandFailure.misused("cannot read the password: " + failed.getMessage());
             }

@@ -8,6 +8,7 @@ import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +20,10 @@ public final class RuleValidator {
     private static final Pattern PLACEHOLDER =
             Pattern.compile("%[uc]|\\$?\\{(username|client_?id)}");
 
+    /** Matches an invisible character other than a plain space, at either end of a name. */
+    private static final Pattern INVISIBLE_END =
+            Pattern.compile("(?:^|^\\w+:)[\\p{Z}\\p{Cf}&&[^ ]]|[\\p{Z}\\p{Cf}&&[^ ]]$");
+
     private RuleValidator() {}
 
     /**
@@ -29,6 +34,12 @@ public final class RuleValidator {
      */
     public static @Nullable String findFault(AccessRule rule, boolean typeChosen) {
         String pattern = rule.pattern();
+        for (String text : List.of(rule.principal(), pattern)) {
+            if (INVISIBLE_END.matcher(text).find()) {
+                return "'%s' begins or ends with an invisible character, such as a non-breaking space, so it does not match the name that it shows: type it anew"
+                        .formatted(text);
+            }
+        }
         if (!typeChosen && pattern.length() > 1 && pattern.indexOf('*') >= 0) {
             return "pattern '"
                     + pattern

@@ -268,6 +268,15 @@ final class Section {
                         nearest == null
                                 ? "; known here: " + String.join(", ", known)
                                 : "; did you mean '" + nearest + "'?";
+                // A comma in a password, or a missing space before it, turns it into such a key.
+                if (node.entries().get(key) instanceof Yaml.Absent
+                        && (nearest == null || !key.matches("\\w+"))) {
+                    throw new ConfigException(
+                            where(key)
+                                    + ": unknown setting without a value. Write an ordinary space"
+                                    + " after each colon, and put text with a comma in 'quotes'"
+                                    + hint);
+                }
                 throw new ConfigException(
                         where(key) + ": unknown setting '" + path(key) + "'" + hint);
             }

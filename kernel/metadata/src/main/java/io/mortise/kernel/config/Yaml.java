@@ -110,7 +110,10 @@ sealed interface Yaml {
         String line = message.substring(place).replaceAll("(?s).*?, line ([0-9]+),.*", "$1");
         int context = message.lastIndexOf("^\n", place);
         String problem =
-                message.substring(context < 0 ? 0 : context + 2, place).replaceAll("\\s+", " ");
+                message.substring(context < 0 ? 0 : context + 2, place)
+                        .replaceAll("\\s+", " ")
+                        .replaceAll(
+                                "(, but found|(?<=tag handle) ).*", ""); // It would quote a value.
         String what =
                 problem.contains("(TAB)")
                         ? "found a tab, but YAML allows only spaces here"
@@ -127,10 +130,9 @@ sealed interface Yaml {
                     file
                             + " line "
                             + line
-                            + ": '*"
-                            + parser.getText()
-                            + "' is a YAML alias, which is not supported: write out the value, or"
-                            + " put it in quotes if it is literal text");
+                            + ": a value that begins with '*' is a YAML alias, which is not"
+                            + " supported: write out the value, or put it in quotes if it is"
+                            + " literal text");
         }
         return switch (parser.currentToken()) {
             case START_OBJECT -> mapping(file, parser, line);

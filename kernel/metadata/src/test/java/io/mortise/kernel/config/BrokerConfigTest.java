@@ -182,7 +182,10 @@ final class BrokerConfigTest {
     void refusesWhatWouldBeIgnored() throws Exception {
         refused("line 3: a second document begins here", "nodeId: 1", "---", "nodeId: 2");
         assertThat(read("# mine", "---", "nodeId: 1", "---", "...").nodeId()).isEqualTo(1);
-        refused("line 2: '*home' is a YAML alias", "eventLoops: &home 1", "nodeId: *home");
+        refused(
+                "line 2: a value that begins with '*' is a YAML alias",
+                "eventLoops: &home 1",
+                "nodeId: *home");
         refused(
                 "line 2: found a tab, but YAML allows only spaces here",
                 "listeners:",

@@ -113,4 +113,31 @@ final class UsersFileTest {
         assertThatThrownBy(() -> read("users: [{name: a, password: b, signingSecret: b}]"))
                 .hasMessageContaining("must differ from the password");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "password: *Sec3t",
+                "password:Sec3t",
+                "password: a,Sec3t",
+                "password: \"a\\USec3tabc\"",
+                "password: !Sec3t!a b"
+            })
+    void aMistakeInAPasswordIsReportedWithoutThePassword(String member) {
+        assertThatThrownBy(() -> read("users: [{name: a, " + member + "}]"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageNotContaining("Sec3t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'User:a', pattern: \u00a0s",
+                "'User:a', pattern: s\u200b",
+                "'User:\u00a0a', pattern: s"
+            })
+    void aPastedRuleWithAnInvisibleCharacterIsRefused(String members) {
+        assertThatThrownBy(() -> read("rules: [{effect: deny, principal: " + members + "}]"))
+                .hasMessageContaining("invisible character");
+    }
 }

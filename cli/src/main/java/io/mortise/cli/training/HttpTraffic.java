@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli.training;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
@@ -42,6 +43,11 @@ final class HttpTraffic {
     private int run() throws IOException {
         for (String page : PAGES) {
             answer(request(page));
+        }
+        JsonNode features =
+                new ObjectMapper().readTree(answer(request("/api/v1/cluster"))).path("features");
+        if (features.valueStream().noneMatch(it -> it.asText().equals("operations"))) {
+            return 0; // This assembly has no routes for messages.
         }
         for (int i = 0; i < MESSAGES; i++) {
             post("/api/v1/messages", "{\"topic\": \"http/device\", \"value\": \"on\"}");

@@ -406,8 +406,7 @@ public final class Main {
                     String.join("; ", waitingFor));
         } else {
             log.warn(
-                    "Mortise runs after {} ms, but is not ready: see above why these plugins did"
-                            + " not start: {}",
+                    "Mortise runs after {} ms, but see above why these plugins did not start: {}",
                     millis,
                     failed);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.process.AdminClient;
@@ -85,6 +86,9 @@ class AssembledBrokerTest {
                     files.filter(Files::isRegularFile).mapToLong(it -> it.toFile().length()).sum();
             assertThat(bytes).isLessThanOrEqualTo(MAX_MINIMAL_BYTES);
         }
+        assertThat(shared.resolve("minimal/lib/kernel"))
+                .isDirectoryNotContaining(
+                        "glob:**/{mortise-kernel-roles,mortise-kernel-cluster,ratis}-*");
     }
 
     @Test
@@ -136,6 +140,50 @@ class AssembledBrokerTest {
                     .hasMessageContaining(absent(feature));
             assertThatThrownBy(broker::start).hasMessageContaining(absent(feature));
             assertThat(broker.data().resolve("meta.properties")).doesNotExist();
+        }
+    }
+
+    @Test
+    void anAssemblyWithTheApiButWithoutOperationsIsTrained() throws Exception {
+        ChildProcess.run("'" + smallWith("admin-http").resolve("bin/mortise") + "' train");
+    }
+
+    @Test
+    void aRefusedStartLeavesOlderDataToItsRelease(@TempDir Path folder) throws Exception {
+        try (var broker = new BrokerProcess(folder)) {
+            broker.start();
+            Path sink =
+                    Files.writeString(
+                            folder.resolve("sink.json"),
+                            "{\"topics\": \"a\", \"output.topic\": \"b\"}");
+            broker.command(
+                    "connector",
+                    "create",
+                    "c",
+                    "--plugin",
+                    "connector-copy",
+                    "--config",
+                    sink.toString());
+            broker.stop();
+            String older = "format.version=" + (DataDirectory.FORMAT_VERSION - 1);
+            Path properties = broker.data().resolve("meta.properties");
+            Files.writeString(
+                    properties,
+                    Files.readString(properties)
+                            .replace("format.version=" + DataDirectory.FORMAT_VERSION, older));
+            try (Stream<Path> jars = Files.list(broker.data().resolve("plugins"))) {
+                Files.writeString(
+                        jars.filter(it -> it.toString().endsWith(".jar")).findFirst().orElseThrow(),
+                        "torn");
+            }
+            assertThat(broker.launcher("config", "check"))
+                    .contains("connector-copy", "is missing or modified");
+
+            broker.installFrom(small);
+            assertThatThrownBy(() -> broker.launcher("config", "check"))
+                    .hasMessageContaining(absent("connectors"));
+            assertThatThrownBy(broker::start).hasMessageContaining(absent("connectors"));
+            assertThat(properties).content().contains(older);
         }
     }
 

@@ -84,7 +84,7 @@ class StartAndStopTest {
         try (BrokerProcess broker = new BrokerProcess(directory);
                 var _ = new ServerSocket(broker.mqttPort(), 1, InetAddress.getLoopbackAddress())) {
             broker.launch();
-            awaitLog(broker, "but is not ready: see above why these plugins did not start: ");
+            awaitLog(broker, "but see above why these plugins did not start: ");
             assertThat(broker.log())
                     .contains("did not start: protocol-mqtt\n")
                     .contains("port " + broker.mqttPort() + " on 127.0.0.1 is in use")

@@ -310,8 +310,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
-         * Validates the configuration as {@link #start} does, but creates no files and opens no
-         * ports.
+         * Validates the configuration and its fit to the stored data as {@link #start} does, but
+         * creates no files and opens no ports.
          *
          * @return notices about settings that have no effect yet; empty if there are none
          * @throws io.mortise.spi.RefusedException for the first error
@@ -330,7 +330,8 @@ public final class EmbeddedBroker implements AutoCloseable {
                 throw options.invalidStateIndex(
                         "no storage plugin has an engine of that name that keeps ordered keys");
             }
-            List<String> notes = new ArrayList<>(present.check(checked));
+            List<String> notes = new ArrayList<>(present.missing(StoredDataCheck.run(options)));
+            notes.addAll(present.check(checked));
             notes.addAll(present.unloadable(options.offeredBundles()));
             return notes;
         }

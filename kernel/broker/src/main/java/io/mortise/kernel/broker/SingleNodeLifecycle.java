@@ -94,6 +94,7 @@ public final class SingleNodeLifecycle extends BrokerLifecycle implements Active
         BrokerConfig config = options.config();
         try {
             var files = new DiskFileLayer(options.data());
+            StoredDataCheck.beforeUpgrade(options, files);
             PendingMigration.detect(files);
             DataDirectory directory =
                     closings.add(

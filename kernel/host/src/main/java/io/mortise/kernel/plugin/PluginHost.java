@@ -458,6 +458,11 @@ public final class PluginHost implements AutoCloseable {
     }
 
     private PluginRun launch(PluginUnit unit, PluginRun.Starter starter, Runnable onDefect) {
+        // A plugin without its jar declares no settings, so their check would name a false cause.
+        List<String> faults = unit.faults();
+        if (!faults.isEmpty()) {
+            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
+        }
         PluginDescriptor descriptor = unit.descriptor();
         return PluginRun.start(
                 unit,

@@ -96,10 +96,6 @@ final class PluginRun {
             long callNanos,
             Starter starter,
             Runnable onDefect) {
-        List<String> faults = unit.faults();
-        if (!faults.isEmpty()) {
-            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
-        }
         ClassLoader loader = unit.open();
         var scope = new PluginScope(unit.descriptor(), config, loader);
         var run = new PluginRun(unit, scope, callNanos);

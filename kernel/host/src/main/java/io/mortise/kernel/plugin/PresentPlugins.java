@@ -3,6 +3,8 @@
 package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.RefusedException;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,6 +65,27 @@ public final class PresentPlugins {
         } catch (RefusedException noPlugin) {
             return false; // A starting broker logs the invalid file and continues.
         }
+    }
+
+    /** Returns a message for each installed plugin whose jar is missing, damaged or replaced. */
+    public List<String> missing(MetadataImage image) {
+        Set<String> hashes = new HashSet<>();
+        for (BundleFile file : installedFiles) {
+            try {
+                hashes.add(file.hash());
+            } catch (IOException unreadable) {
+                // Its plugin is reported below.
+            }
+        }
+        return image.plugins().values().stream()
+                .filter(it -> it.wanted() != PluginEntry.DesiredState.REMOVED)
+                .filter(it -> !it.hash().isEmpty() && !hashes.contains(it.hash()))
+                .map(
+                        it ->
+                                AbsentUnit.of(it, "its jar in data/plugins is missing or modified")
+                                        .fault())
+                .sorted()
+                .toList();
     }
 
     /** Returns a message for each installed jar that this broker cannot load. */

@@ -145,6 +145,14 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
         return properties != null && properties.isOfMember();
     }
 
+    /** Refuses the directory of a member, as {@link #open} does. Changes no file. May block. */
+    public static void requireSingleNode(FileLayer files, String where) throws IOException {
+        DirectoryProperties properties = DirectoryProperties.read(files, where);
+        if (properties != null) {
+            checkMembership(properties, where, false);
+        }
+    }
+
     /** Makes this a member's directory or a single node's, durably. May block. */
     public synchronized void setMember(boolean member) throws IOException {
         DirectoryProperties.write(files, FORMAT_VERSION, member, clusterId, nodeId, null);

@@ -36,14 +36,14 @@ start_kafka_node() { # NODE
 }
 
 configure_node() { # NODE: the nodes from 3 on are broker nodes
-    local listener folder=$work/cluster/$own$1 base=$((first_ports[$own] + 90)) identity="nodeId: $1" members=peers
-    [ "$1" -lt 3 ] || identity="roles: [broker]" members=meta
+    local listener folder=$work/cluster/$own$1 base=$((first_ports[$own] + 90)) identity="nodeId: $1" members=peers options=${member_options:-}
+    [ "$1" -lt 3 ] || identity="roles: [broker]" members=meta options=""
     mkdir -p "$folder/conf" "$folder/data"
     cp "$home/conf/logging.properties" "$folder/conf/"
     ln -s "$work/cache" "$folder/data/cache"
     {
         echo "$identity"
-        echo "cluster: {$members: [0@127.0.0.1:$base, 1@127.0.0.1:$((base + 100)), 2@127.0.0.1:$((base + 200))], key: '$work/cluster/$own.key'}"
+        echo "cluster: {$members: [0@127.0.0.1:$base, 1@127.0.0.1:$((base + 100)), 2@127.0.0.1:$((base + 200))], key: '$work/cluster/$own.key'${options:+, $options}}"
         echo "listeners:"
         for listener in "${!port_offsets[@]}"; do echo "  $listener: {port: $(node_port "$1" "$listener")}"; done
         echo "${more_config:-}"

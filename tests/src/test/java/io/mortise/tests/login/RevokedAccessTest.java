@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -213,6 +215,20 @@ final class RevokedAccessTest {
         assertThat(publish("ann:new", "hr/a")).isEqualTo("publish refused");
         assertThat(command("user list")).contains("root").doesNotContain("bob");
         assertThat(command("acl list")).doesNotContain("User:bob");
+    }
+
+    @Test
+    void aPasswordFromAFileOfWindowsLogsIn() throws Exception {
+        restart("", USERS);
+        InputStream original = System.in;
+        System.setIn(new ByteArrayInputStream("sésame\r\n".getBytes(StandardCharsets.UTF_16)));
+        try {
+            command("user put ann --password-stdin");
+        } finally {
+            System.setIn(original);
+        }
+
+        assertThat(publish("ann:sésame", "hr/a")).isEqualTo("published");
     }
 
     @Test

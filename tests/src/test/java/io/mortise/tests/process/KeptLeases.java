@@ -14,7 +14,6 @@ import org.apache.rocketmq.client.consumer.PopCallback;
 import org.apache.rocketmq.client.consumer.PopResult;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageConst;
@@ -134,7 +133,7 @@ final class KeptLeases implements KeptFeature {
 
         PopClient(RemotingClients clients) throws Exception {
             this.address = clients.address();
-            this.producer = clients.producer(LocalTransactionState.UNKNOW);
+            this.producer = clients.producer();
         }
 
         @SuppressWarnings("deprecation") // The client has no other way to send single requests.

@@ -10,7 +10,6 @@ import io.mortise.spi.testing.Await;
 
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
@@ -64,7 +63,7 @@ final class KeptRocketMq implements KeptFeature {
         try (RemotingClients clients = clients()) {
             DefaultMQAdminExt admin = clients.admin();
             define(admin, clients.address());
-            TransactionMQProducer producer = clients.producer(LocalTransactionState.UNKNOW);
+            TransactionMQProducer producer = clients.producer();
             producer.send(invoice(0));
             producer.send(invoice(1));
             try (RemotingClients consumers = clients()) {
@@ -162,9 +161,10 @@ final class KeptRocketMq implements KeptFeature {
      */
     @SuppressWarnings("deprecation") // The client has no other way to send a heartbeat at once.
     private void commitHalfMessage(RemotingClients clients) throws Exception {
-        TransactionMQProducer producer = clients.producer(LocalTransactionState.COMMIT_MESSAGE);
+        TransactionMQProducer producer = clients.producer();
         producer.send(new Message(HALF_TOPIC, "later".getBytes(UTF_8)));
         assertThat(kafka.committed(HALF_TOPIC)).containsExactly("before", "later");
+        clients.commitOnCheck();
         producer.getDefaultMQProducerImpl().getMqClientFactory().sendHeartbeatToAllBrokerWithLock();
         String warning = "for topic '" + HALF_TOPIC + "' is dropped";
         Await.until(

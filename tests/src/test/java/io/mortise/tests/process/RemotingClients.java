@@ -39,6 +39,7 @@ final class RemotingClients implements AutoCloseable {
     private final String address;
     private final RPCHook signer;
     private final List<Runnable> shutdowns = new ArrayList<>();
+    private volatile LocalTransactionState answerToChecks = LocalTransactionState.UNKNOW;
 
     RemotingClients(BrokerProcess broker, String user, String signingSecret) {
         this.address = "127.0.0.1:" + broker.rocketMqPort();
@@ -57,8 +58,8 @@ final class RemotingClients implements AutoCloseable {
         return admin;
     }
 
-    /** Starts a producer that leaves its transactions undecided, and answers checks as given. */
-    TransactionMQProducer producer(LocalTransactionState answerToChecks) throws MQClientException {
+    /** Starts a producer that leaves its transactions undecided until {@link #commitOnCheck}. */
+    TransactionMQProducer producer() throws MQClientException {
         var producer = configure(new TransactionMQProducer("producers", signer));
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.setTransactionListener(
@@ -77,6 +78,11 @@ final class RemotingClients implements AutoCloseable {
         producer.start();
         shutdowns.add(producer::shutdown);
         return producer;
+    }
+
+    /** Makes the producers answer all further transaction checks with a commit. */
+    void commitOnCheck() {
+        answerToChecks = LocalTransactionState.COMMIT_MESSAGE;
     }
 
     /**

@@ -4,11 +4,14 @@ package io.mortise.kernel.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +22,17 @@ import java.util.Map;
 final class ConfigDirectoryTest {
     private static final String YAML = "# größer\nnodeId: 7\n";
 
-    @TempDir private Path path;
+    /** Creates directories in /tmp, because the default parent is private on some systems. */
+    static final class PublicParent implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("/tmp"), "conf");
+        }
+    }
+
+    @TempDir(factory = PublicParent.class)
+    private Path path;
 
     private int nodeId(String text, Charset charset) throws Exception {
         Files.write(path.resolve("mortise.yaml"), text.getBytes(charset));
@@ -66,7 +79,6 @@ final class ConfigDirectoryTest {
         assertThat(conf.users()).as("in a private folder").isNotNull();
 
         chmod(path, "rwxr-xr-x");
-        assumeTrue(path.getParent().equals(Path.of("/tmp")), "another parent may be private");
         assertThatThrownBy(conf::users).hasMessageContaining("chmod o-rwx " + users);
 
         chmod(users, "rw-r-----");

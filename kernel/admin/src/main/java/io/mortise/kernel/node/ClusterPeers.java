@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/** What a member knows about the other nodes of its cluster. Thread-safe. */
+/** A member's view of the other nodes in its cluster. Thread-safe. */
 public interface ClusterPeers {
     /** Returns the other members as clients address them. */
     List<Node> otherNodes();

@@ -64,7 +64,7 @@ final class BacklogRetention implements BacklogReaders {
                     "Let the sessions and sinks catch up, delete abandoned ones, or set a longer"
                             + " retention.ms or min.compaction.lag.ms");
 
-    /** How long a topic is still reported after a check last found its backlog near the limit. */
+    /** The time after which a near-limit warning expires unless a retention check renews it. */
     private static final long NEAR_LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final Topics topics;

@@ -9,7 +9,7 @@ import io.mortise.spi.broker.Partition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What an administrative request needs before it discards records of a {@link LogHost}. */
+/** Seals the partitions of a {@link LogHost} and estimates losses before a discard. */
 public final class LogDiscards {
     private LogDiscards() {}
 

@@ -28,10 +28,15 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +44,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -252,6 +259,60 @@ class ConnectorPoolTest {
                 "orders",
                 "url=http://127.0.0.1:" + server.getAddress().getPort(),
                 setting);
+    }
+
+    @Test
+    void aTaskCarriesNoRecordAfterItsAuthorHasLostTheRight() throws Exception {
+        int index = addNode();
+        createWebhook("header.Authorization=secret");
+        adoptAsOperator("hook");
+        for (int round = 0; round < 6; round++) {
+            int secret = round;
+            awaitNodes("hook", List.of(pool.idOf(index))::equals);
+            // A suspended node finds the record together with the command to stop.
+            boolean lags = round % 2 == 0;
+            if (lags) {
+                cluster.suspend(index);
+            }
+            pool.run("user", "role", "ann", "none");
+            pool.run("publish", "orders", Integer.toString(secret));
+            if (lags) {
+                cluster.resume(index);
+            }
+            pool.awaitStatus("hook", "has lost a right");
+            assertThat(received).doesNotContain(secret);
+
+            pool.run("user", "role", "ann", "operator");
+            cluster.await("the record", () -> received.contains(secret));
+        }
+    }
+
+    /** Makes the new user {@code ann} the author of a connector. */
+    private void adoptAsOperator(String connector) throws Exception {
+        Matcher password =
+                Pattern.compile("[\\w-]{43}")
+                        .matcher(
+                                pool.run("user", "put", "ann", "--generate", "--role", "operator"));
+        assertThat(password.find()).isTrue();
+        byte[] login = ("ann:" + password.group()).getBytes(UTF_8);
+        int port = cluster.node(cluster.awaitActive()).adminPort();
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "http://127.0.0.1:"
+                                                + port
+                                                + "/api/v1/connectors/"
+                                                + connector))
+                        .header(
+                                "Authorization",
+                                "Basic " + Base64.getEncoder().encodeToString(login))
+                        .header("Content-Type", "application/json")
+                        .method("PATCH", HttpRequest.BodyPublishers.ofString("{}"))
+                        .build();
+        try (var http = HttpClient.newHttpClient()) {
+            var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.function.BiPredicate;
 /**
  * Stops a connector before it uses a record that its author must not read. Thread-safe.
  *
- * <p>A change of rights stops a connector only after a moment, so each batch is checked against the
+ * <p>A change of rights stops a connector only after a moment, so each read is checked against the
  * author's current rights. An author who is denied some topic may read the topic of an exchange
  * only while that has no copies, so the definition lists such topics in the setting {@code
  * topics.without.copies}.
@@ -76,8 +76,9 @@ public final class ReadGuard {
     }
 
     /**
-     * Called after a batch has been read, and before its records are used. A topic loses its mark
-     * before the first copy is appended, so a batch that passes this check has no copy.
+     * Called after a read, and before its records are used. A topic loses its mark before the first
+     * copy is appended, so a read that passes this check has no copy. On a node of the pool, it
+     * blocks until the active node has answered, which also brings the marks up to date.
      *
      * @throws RefusedException with {@code NOT_AUTHORIZED} if the author has lost a right, or if
      *     the batch may contain a denied copy

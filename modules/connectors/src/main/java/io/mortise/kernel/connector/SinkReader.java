@@ -69,6 +69,10 @@ public final class SinkReader {
     private int taken;
     private long waitingBytes;
     private boolean keepsReservedHeaders;
+
+    /** True if the guard has passed the batches of the current read. */
+    private boolean readChecked;
+
     private long lastStamp = OrderStamp.NONE;
 
     /**
@@ -251,6 +255,7 @@ public final class SinkReader {
     /** Reads from the log once, and decodes the records. */
     public void read() throws ReadRefusedException, IOException {
         LogPosition start = afterHanded();
+        readChecked = false;
         try {
             log.read(this::decode, () -> waitingBytes >= MAX_DECODED_BYTES);
         } catch (RefusedException e) {
@@ -358,7 +363,10 @@ public final class SinkReader {
     }
 
     private void decode(ByteBuf bytes, int index, long from, long marker) throws IOException {
-        guard.check(partition.topic());
+        if (!readChecked) {
+            guard.check(partition.topic());
+            readChecked = true;
+        }
         if (selection != null && letters == null) {
             unsuitable = selection.unsuitability(partition.topic());
             if (unsuitable != null) {

@@ -150,7 +150,7 @@ public final class TaskGroup implements AutoCloseable {
     }
 
     /** Sets the check that follows each read. Called before the tasks start. */
-    void checkAuthorBy(Runnable check) {
+    public void checkAuthorBy(Runnable check) {
         authorCheck = check;
     }
 

@@ -111,7 +111,10 @@ final class LinkGroups {
         }
         var done = requested == null ? new CompletableFuture<Void>() : requested;
         try {
-            new Pass(logs).run(selected.isEmpty() ? Map.of() : task.groupOffsets());
+            Map<String, List<GroupOffset>> remote =
+                    selected.isEmpty() ? Map.of() : task.groupOffsets();
+            tasks.checkAuthor();
+            new Pass(logs).run(remote);
             done.complete(null);
         } catch (RetriableException e) {
             warnings = List.of("the offsets of groups do not follow: " + e.getMessage());

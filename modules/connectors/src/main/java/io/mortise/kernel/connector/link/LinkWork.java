@@ -147,6 +147,7 @@ final class LinkWork implements LinkTasks.Copy {
         resumeRetentionOfRevertedTopics();
         long beforeMillis = wallMillis();
         List<RemoteTopic> remotes = thread.call(() -> task.topics(this::isShare));
+        group.checkAuthor();
         List<String> warnings = new ArrayList<>();
         Map<String, LinkedLog> resumed = new HashMap<>();
         List<LinkTopics.Pair> pairs = thread.call(() -> follow(remotes, warnings));

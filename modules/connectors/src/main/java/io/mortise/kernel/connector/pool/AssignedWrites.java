@@ -111,6 +111,7 @@ final class AssignedWrites {
     private List<AppendedOffsets.Range> append(
             Write write, TaskBackend.@Nullable Producer producer, TaskMessage.Commit request)
             throws InterruptedException {
+        group.checkAuthor();
         try (TaskBackend.Appends appends =
                 producer == null
                         ? group.backend().append(request.counted())

@@ -97,7 +97,7 @@ final class Assignment {
         return switch (request) {
             case TaskMessage.Report it -> now(() -> accept(it));
             case TaskMessage.Renew _ -> now(group::divideAnew);
-            case TaskMessage.Sync _ -> synced(completedFuture(true));
+            case TaskMessage.Sync _ -> synced(group.inBackground(this::checkAuthor));
             case TaskMessage.GetEpoch it ->
                     synced(group.inBackground(() -> backend.epoch(it.name())));
             case TaskMessage.GetBrokerId _ -> synced(group.inBackground(backend::brokerId));
@@ -142,7 +142,13 @@ final class Assignment {
                 .thenCompose(_ -> group.inBackground(() -> backend.readSettled(epoch)));
     }
 
+    private boolean checkAuthor() {
+        group.checkAuthor();
+        return true;
+    }
+
     private boolean create(TaskMessage.CreateTopic it) throws InterruptedException {
+        group.checkAuthor();
         TenantId tenant = group.definition().tenant();
         var spec = new TopicSpec(tenant, it.name(), it.partitions(), it.configs(), false);
         var _ = backend.createTopic(spec, it.creation());

@@ -53,6 +53,7 @@ sealed interface TaskMessage {
     /** Asks for a new generation of all tasks. */
     record Renew() implements TaskMessage {}
 
+    /** Is refused if the author of the connector has lost a right. */
     record Sync() implements TaskMessage {}
 
     record GetEpoch(String name) implements TaskMessage {}

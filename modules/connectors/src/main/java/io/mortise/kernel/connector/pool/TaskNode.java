@@ -21,6 +21,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
@@ -200,6 +201,11 @@ public final class TaskNode implements AutoCloseable {
         }
         TaskGroup group =
                 host.group(definition, backend, () -> backend.send(new TaskMessage.Renew()));
+        // This node's rules may lag, so the active node checks the author. For a source, it does
+        // that when it executes a write.
+        if (!(group.connector() instanceof SourceConnector)) {
+            group.checkAuthorBy(backend::sync);
+        }
         try {
             PluginCall.call(
                     group,

@@ -52,6 +52,18 @@ public interface Authenticator extends AutoCloseable {
     }
 
     /**
+     * Returns true if a hash was made from a password. The kernel uses this to keep a user's
+     * password out of its signing secret. It may be as slow as a login.
+     *
+     * @param password borrowed for the duration of the call
+     * @param hash a {@link StoredCredential#hash}. The result is false if it is malformed, or if
+     *     this authenticator does not know its encoding
+     */
+    default boolean isPasswordOf(byte[] password, String hash) {
+        return false;
+    }
+
+    /**
      * Generates a secret with at least 128 random bits, which cannot be guessed and so can be
      * verified without a slow hash. Returns null if this authenticator does not generate secrets.
      */

@@ -50,13 +50,14 @@ public interface UserStore {
 
     /**
      * Adds or replaces a user. The stage completes when the change is committed. It fails with
-     * {@code RESOURCE_EXISTS} if the user is new and another tenant has a user of that name.
+     * {@code RESOURCE_EXISTS} if the user is new and another tenant has a user of that name, and
+     * with {@code INVALID_REQUEST} if the user's signing secret would equal its password.
      */
     CompletionStage<Void> put(StoredUser user);
 
     /**
      * Adds, changes or removes a user based on the user's current credential. The stage completes
-     * when the change is committed.
+     * when the change is committed, and fails as that of {@link #put} does.
      *
      * @param change maps the current credential to the new one, where null means that the user does
      *     not exist. It is called on the metadata thread, possibly more than once. If it throws a

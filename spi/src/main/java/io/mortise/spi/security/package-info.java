@@ -5,7 +5,7 @@
  * evaluates the access rules.
  */
 @NullMarked
-@Version("1.4.0")
+@Version("1.5.0")
 @Export
 package io.mortise.spi.security;
 

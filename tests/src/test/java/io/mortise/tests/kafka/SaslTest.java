@@ -417,4 +417,21 @@ class SaslTest {
     private String run(String line) throws Exception {
         return ForeignProgram.run(folder, "", line.split(" "));
     }
+
+    @Test
+    void aScramPasswordMustDifferFromTheSigningSecret() throws Exception {
+        broker.call(
+                "PUT /users/signer",
+                "{'password': 'signer-secret', 'signingSecret': 'signs', 'role': 'reader'}");
+
+        assertThatThrownBy(
+                        () ->
+                                root.alterUserScramCredentials(
+                                                List.of(keys("signer", 4096, "signs")))
+                                        .all()
+                                        .get())
+                .hasCauseInstanceOf(UnacceptableCredentialException.class)
+                .hasMessageContaining("must differ from the password");
+        assertThat(topics(broker.as(SHA_256, "signer", "signer-secret"))).contains("t");
+    }
 }

@@ -370,8 +370,15 @@ final class RevokedAccessTest {
         assertThat(putAnn("{'signingSecret': 'new', 'password': 'new'}")).isEqualTo(400);
         assertThat(putAnn("{'signingSecret': 'signs'}")).isEqualTo(200);
         assertThat(putAnn("{'password': 'signs'}")).isEqualTo(400);
+        String hashOfSigns =
+                "rabbit_password_hashing_sha256$c2FsdOzhcYaujTAsd50A+jdeVptteOpOoky4h0NG3Bl4oJgN";
+        assertThat(putAnn("{'credential': '" + hashOfSigns + "'}")).isEqualTo(400);
         assertThat(publish("ann:old", "factory/a")).isEqualTo("published");
         assertThat(putAnn("{'password': 'signs', 'signingSecret': null}")).isEqualTo(200);
+
+        String users = "users: [{name: eve, credential: '%s', signingSecret: signs}]";
+        assertThatThrownBy(() -> restart("", users.formatted(hashOfSigns)))
+                .hasMessageContaining("'eve' must differ from the password");
     }
 
     @Test

@@ -174,7 +174,6 @@ public final class SecurityRoutes {
                     Reason.UNKNOWN_RESOURCE,
                     "there is no user '" + name + "'; a new one needs a password");
         }
-        SigningSecretCheck.check(security, body, user);
         StoredCredential newer =
                 password ? StoredCredential.parse(credential(body, user, answer)) : null;
         UserChange change = security.changeUser(call.tenant(), name);

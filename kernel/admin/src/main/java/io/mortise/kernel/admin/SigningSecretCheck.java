@@ -3,22 +3,24 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.security.BrokerSecurity;
-import io.mortise.kernel.security.SecretComparison;
+import io.mortise.kernel.security.SigningSecretGuard;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a user's password out of its signing secret, which is stored unhashed. */
+/** Predicts whether the {@link SigningSecretGuard} will refuse a request that changes a user. */
 final class SigningSecretCheck {
     private SigningSecretCheck() {}
 
     /**
-     * Refuses a change after which the two would be equal. Can take as long as a login.
+     * Refuses a change after which the password and the signing secret would be equal. Can take as
+     * long as a login.
      *
      * @param user null for a new user
      */
-    static void check(BrokerSecurity security, AdminCall.Body body, @Nullable StoredUser user) {
+    static void check(
+            BrokerSecurity security, String name, AdminCall.Body body, @Nullable StoredUser user) {
         StoredCredential stored =
                 user == null ? StoredCredential.NONE : StoredCredential.parse(user.credential());
         String password = body.optional("password");
@@ -34,13 +36,11 @@ final class SigningSecretCheck {
         if (secret == null || body.flag("generate") || body.flag("generateSigningSecret")) {
             return;
         }
-        boolean changes = !next.withSigningSecret(secret).equals(stored);
-        if (password != null
-                ? password.equals(secret)
-                : changes && SecretComparison.isPasswordOf(security, secret, next)) {
-            throw AdminCall.invalid(
-                    "the signing secret must differ from the password, because it is stored"
-                            + " unhashed");
+        StoredCredential changed = next.withSigningSecret(secret);
+        if (secret.equals(password)) {
+            throw SigningSecretGuard.refusal(name);
+        } else if (password == null && !changed.equals(stored)) {
+            security.signingSecrets().check(name, changed);
         }
     }
 }

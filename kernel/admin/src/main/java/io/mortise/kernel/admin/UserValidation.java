@@ -59,7 +59,8 @@ final class UserValidation implements AdminHandler {
         }
         result.check(SIGNING_SECRET, () -> SecurityRoutes.givenSigningSecret(body));
         if (result.isValid()) {
-            result.check(SIGNING_SECRET, () -> SigningSecretCheck.check(security, body, user));
+            result.check(
+                    SIGNING_SECRET, () -> SigningSecretCheck.check(security, name, body, user));
         }
         if (!body.texts("groups").isEmpty()) {
             result.check(

@@ -344,8 +344,7 @@ final class ActiveServices {
         int loops = options.config().eventLoops();
 
         var accessControl =
-                new BrokerAccessControl(
-                        new MetadataUsers(metadata), new AccessRules(metadata), security);
+                new BrokerAccessControl(security.users(), new AccessRules(metadata), security);
         var offered =
                 new ProtocolServices(
                         environment,

@@ -30,7 +30,6 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.ListenerGuard;
-import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.topic.BrokerTopics;
 
 import java.io.IOException;
@@ -265,7 +264,7 @@ public final class NodeParts {
                         new AuthenticatorActivator(
                                 node.environment(),
                                 security,
-                                new MetadataUsers(node.environment().metadata()),
+                                security.users(),
                                 node.listeners(),
                                 node.config().anonymous()));
     }

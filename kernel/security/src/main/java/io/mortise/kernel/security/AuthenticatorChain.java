@@ -116,6 +116,11 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
         return first(link -> link.encode(password));
     }
 
+    /** Returns true if an authenticator finds that a hash was made from a password. Slow. */
+    boolean isPasswordOf(byte[] password, String hash) {
+        return links.stream().anyMatch(link -> link.isPasswordOf(password, hash));
+    }
+
     /**
      * Returns a secret from the first authenticator that generates secrets, or null if none does.
      */

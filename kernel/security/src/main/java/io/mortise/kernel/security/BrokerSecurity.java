@@ -71,6 +71,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final CopyFreeTopics copyFree;
     private final boolean anonymous;
     private final AuthenticatorChain chain;
+    private final SigningSecretGuard signingSecrets;
     private final Memberships memberships;
     private final CpuTaskQueue processors;
     private final Logins logins;
@@ -118,6 +119,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         this.processors = new CpuTaskQueue(busy, BackgroundThreads.recommendedParallelism());
         this.refusals = new RefusalLog(clock);
         this.chain = new AuthenticatorChain(scheduler, clock);
+        this.signingSecrets = new SigningSecretGuard(metadata, chain, busy);
         this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
         this.copyFree = new CopyFreeTopics(metadata);
         this.rules = new RuleBook(metadata.image(), copyFree, () -> hasExternalLogins);
@@ -213,7 +215,17 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     /** Starts an atomic change of a stored user. */
     public UserChange changeUser(TenantId tenant, String name) {
-        return new UserChange(metadata, memberships, new Principal(tenant, name, false));
+        return new UserChange(
+                metadata, memberships, signingSecrets, new Principal(tenant, name, false));
+    }
+
+    /** Returns the users as plugins may read and change them. */
+    public MetadataUsers users() {
+        return new MetadataUsers(metadata, signingSecrets);
+    }
+
+    public SigningSecretGuard signingSecrets() {
+        return signingSecrets;
     }
 
     AuthenticatorChain chain() {

@@ -225,6 +225,16 @@ final class ChainLink {
         }
     }
 
+    /** See {@link Authenticator#isPasswordOf}. */
+    boolean isPasswordOf(byte[] password, String hash) {
+        inUse.readLock().lock();
+        try {
+            return !closed && authenticator.isPasswordOf(password, hash);
+        } finally {
+            inUse.readLock().unlock();
+        }
+    }
+
     /** Returns a secret that needs no slow hash, or null if this authenticator generates none. */
     @Nullable GeneratedSecret generate() {
         inUse.readLock().lock();

@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** The {@link UserStore} backed by the metadata. */
@@ -41,13 +42,23 @@ public final class MetadataUsers implements UserStore {
 
     private final Metadata metadata;
     private final boolean acceptsDuplicates;
+    private final Function<Metadata.Decision<Void>, CompletionStage<Void>> commit;
 
+    /** Creates a store for the kernel's own use. Plugins get {@link BrokerSecurity#users}. */
     public MetadataUsers(Metadata metadata) {
-        this(metadata, false);
+        this(metadata, false, metadata::change);
     }
 
-    private MetadataUsers(Metadata metadata, boolean acceptsDuplicates) {
+    MetadataUsers(Metadata metadata, SigningSecretGuard guard) {
+        this(metadata, false, guard::commit);
+    }
+
+    private MetadataUsers(
+            Metadata metadata,
+            boolean acceptsDuplicates,
+            Function<Metadata.Decision<Void>, CompletionStage<Void>> commit) {
         this.metadata = metadata;
+        this.commit = commit;
         this.acceptsDuplicates = acceptsDuplicates;
     }
 
@@ -56,7 +67,7 @@ public final class MetadataUsers implements UserStore {
      * in the configuration, so it must not stop the broker's start.
      */
     static MetadataUsers forConfiguredUsers(Metadata metadata) {
-        return new MetadataUsers(metadata, true);
+        return new MetadataUsers(metadata, true, metadata::change);
     }
 
     /** Logs the users who cannot log in because another tenant has a user of the same name. */
@@ -105,7 +116,7 @@ public final class MetadataUsers implements UserStore {
 
     @Override
     public CompletionStage<Void> put(StoredUser user) {
-        return metadata.change(putting(user));
+        return commit.apply(putting(user));
     }
 
     /** Returns the decision of {@link #put}. */
@@ -116,7 +127,7 @@ public final class MetadataUsers implements UserStore {
     @Override
     public CompletionStage<Void> update(
             TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
-        return metadata.change(AccessInvariants.keepingClosed(updating(tenant, name, change)));
+        return commit.apply(AccessInvariants.keepingClosed(updating(tenant, name, change)));
     }
 
     /** Returns the decision of {@link #update}. */

@@ -45,15 +45,6 @@ public final class SecretComparison {
                 && credential.hash().matches("(rabbit_password_hashing_\\w+\\$)?");
     }
 
-    /**
-     * Returns true if a text is a password of a credential's SCRAM keys. Takes as long as a login.
-     */
-    public static boolean isPasswordOf(
-            BrokerSecurity security, String text, StoredCredential credential) {
-        return credential.scram().stream()
-                .anyMatch(it -> security.matches(it, text.getBytes(UTF_8)));
-    }
-
     /** Compares a password. Takes as long as a login. */
     public static Match ofPassword(
             BrokerSecurity security, String password, StoredCredential stored) {

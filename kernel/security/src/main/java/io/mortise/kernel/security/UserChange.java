@@ -23,10 +23,13 @@ import java.util.function.UnaryOperator;
 public final class UserChange {
     private final Metadata metadata;
     private final Memberships memberships;
+    private final SigningSecretGuard guard;
     private final Principal user;
     private final List<Metadata.Decision<Void>> steps = new ArrayList<>();
 
-    UserChange(Metadata metadata, Memberships memberships, Principal user) {
+    UserChange(
+            Metadata metadata, Memberships memberships, SigningSecretGuard guard, Principal user) {
+        this.guard = guard;
         this.metadata = metadata;
         this.memberships = memberships;
         this.user = user;
@@ -59,7 +62,7 @@ public final class UserChange {
      */
     public CompletionStage<Void> commit(@Nullable TenantId administered) {
         Metadata.Decision<Void> all = Metadata.combined(List.copyOf(steps));
-        return metadata.change(
+        return guard.commit(
                 AccessInvariants.keepingAdministrator(
                         administered, AccessInvariants.keepingClosed(all)));
     }

@@ -38,8 +38,8 @@ import java.util.stream.Gatherers;
 
 /**
  * Applies users.yaml to the metadata. The methods block until their changes are committed. They
- * throw a {@link RefusedException} if the metadata is unavailable, or if the file has a password
- * and no authenticator that stores passwords is running.
+ * throw a {@link RefusedException} if the metadata is unavailable, if the file has a password and
+ * no authenticator that stores passwords is running, or if it makes a password a signing secret.
  */
 public final class UsersImport {
     private static final Logger LOG = LoggerFactory.getLogger(UsersImport.class);
@@ -185,6 +185,12 @@ public final class UsersImport {
      * to the new ones. A right that moves from one rule to another is missing in between.
      */
     private void apply(ImportChanges changes) {
+        for (UserUpdate update : changes.updatedUsers()) {
+            StoredCredential credential = update.credential();
+            if (credential != null) {
+                security.signingSecrets().check(update.user().name(), credential);
+            }
+        }
         MetadataImage before = metadata.image();
         List<AccessRule> missingRules =
                 changes.addedRules().stream()

@@ -196,6 +196,25 @@ final class PasswordAuthenticator implements ProofAuthenticator {
     }
 
     @Override
+    public boolean isPasswordOf(byte[] password, String hash) {
+        try {
+            SecretHash secret = SecretHash.parse(hash);
+            ImportedHash imported = ImportedHash.parse(hash);
+            MosquittoHash mosquitto = MosquittoHash.parse(hash);
+            if (secret != null) {
+                return secret.matches(password);
+            } else if (imported != null) {
+                return imported.matches(password);
+            } else if (mosquitto != null) {
+                return mosquitto.matches(password);
+            }
+            return PasswordHash.parse(hash).matches(password);
+        } catch (IllegalArgumentException unknownEncoding) {
+            return false;
+        }
+    }
+
+    @Override
     public GeneratedSecret generate() {
         GeneratedSecret made = SecretHash.generate(random);
         byte[] secret = made.secret().getBytes(StandardCharsets.US_ASCII);

@@ -94,7 +94,6 @@ final class Users {
     Runnable change(String name, Fields body, boolean withGuest) {
         List<AccessRule> wanted = new ArrayList<>();
         tags(body).forEach(tag -> wanted.addAll(Tag.rules(tag, name)));
-        requireNoSigningSecret(name, body.optional("password"));
         StoredCredential newer = StoredCredential.parse(credential(body));
         return () -> {
             if (withGuest) {
@@ -109,16 +108,6 @@ final class Users {
                     .join();
             access.change(tagRules(name), wanted).toCompletableFuture().join();
         };
-    }
-
-    private void requireNoSigningSecret(String name, @Nullable String password) {
-        StoredUser user = access.users().find(TenantId.DEFAULT, name);
-        if (user != null
-                && password != null
-                && password.equals(StoredCredential.parse(user.credential()).signingSecret())) {
-            throw ApiException.badRequest(
-                    "the password must differ from the signing secret, which is stored unhashed");
-        }
     }
 
     private List<AccessRule> tagRules(String user) {

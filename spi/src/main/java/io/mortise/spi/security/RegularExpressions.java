@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.security;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -103,6 +106,19 @@ public final class RegularExpressions {
             return pattern.matcher(new CountedText(text)).find();
         } catch (SearchAbandoned _) {
             return ifAbandoned;
+        }
+    }
+
+    /**
+     * Returns the first match of a pattern in a text, or null if there is none. The search is
+     * abandoned as by {@link #find}, and then also returns null.
+     */
+    public static @Nullable MatchResult firstMatch(Pattern pattern, String text) {
+        try {
+            Matcher matcher = pattern.matcher(new CountedText(text));
+            return matcher.find() ? matcher : null;
+        } catch (SearchAbandoned _) {
+            return null;
         }
     }
 

@@ -16,7 +16,20 @@ public final class UserNameBoundary {
     private static final Pattern LITERAL_TEXT =
             Pattern.compile("(?:(?:[^\\\\.\\[{()*+?^$|]|\\\\\\W)(?![?*]|\\{\\d))*+");
 
+    /** Matches a regular expression in which fixed text and anchors surround the user's name. */
+    private static final Pattern FIXED_POSITION =
+            Pattern.compile(
+                    "\\^%1$s\\{user}%1$s(?:\\$|\\.\\*\\$?)?".formatted(LITERAL_TEXT.pattern()));
+
     private UserNameBoundary() {}
+
+    /**
+     * Returns true if the {@link #separator} alone keeps two users from matching one name with a
+     * regular expression.
+     */
+    public static boolean hasFixedPosition(String regex) {
+        return FIXED_POSITION.matcher(regex).matches();
+    }
 
     /**
      * Returns the text that separates the user's name from the rest of a matching name.

@@ -27,7 +27,7 @@ public final class RuleFindings {
     /** Returns one sentence for each finding, in their sorted order. */
     public static List<String> of(MetadataImage image) {
         return image.rules().values().stream()
-                .flatMap(it -> Stream.of(finding(image, it), overlap(image, it)))
+                .flatMap(it -> Stream.of(finding(image, it), overlap(image, it), ambiguity(it)))
                 .filter(Objects::nonNull)
                 .distinct()
                 .sorted()
@@ -82,6 +82,15 @@ public final class RuleFindings {
                         subject,
                         separator,
                         stored.isEmpty() ? "" : ": " + String.join(", ", stored));
+    }
+
+    private static @Nullable String ambiguity(AccessRule rule) {
+        return UserPlaceholder.needsOwner(rule)
+                        && !"".equals(UserPlaceholder.separator(rule))
+                        && !UserNameBoundary.hasFixedPosition(rule.pattern())
+                ? "the pattern '%s' of tenant '%s' will allow a name to only one user, even if it matches for several"
+                        .formatted(rule.pattern(), rule.tenant())
+                : null;
     }
 
     private static boolean deniesPartOfTopic(AccessRule rule) {

@@ -35,6 +35,7 @@ final class RuleMatcher {
      * @param regex the compiled pattern for {@link PatternType#REGEX}, otherwise null
      * @param personal whether the text has the placeholder for the user's name
      * @param separator see {@link UserPlaceholder#separator}
+     * @param owner null unless the rule allows by a personal regular expression
      */
     private record Pattern(
             String host,
@@ -45,7 +46,8 @@ final class RuleMatcher {
             int operations,
             Effect effect,
             boolean personal,
-            @Nullable String separator) {
+            @Nullable String separator,
+            @Nullable NameOwner owner) {
         boolean isFor(String peer) {
             return host.equals(ANY) || host.equals(peer) || (hosts != null && hosts.contains(peer));
         }
@@ -58,7 +60,9 @@ final class RuleMatcher {
                                     client == null ? AccessRule.CLIENT_ID : client.id(),
                                     user.name())
                             : Objects.requireNonNull(regex);
-            return !text.isEmpty() && RegularExpressions.find(wanted, name, effect == Effect.DENY);
+            return !text.isEmpty()
+                    && RegularExpressions.find(wanted, name, effect == Effect.DENY)
+                    && (owner == null || owner.admits(user.name(), name));
         }
     }
 
@@ -99,7 +103,10 @@ final class RuleMatcher {
                                 operations,
                                 rule.effect(),
                                 personal,
-                                UserPlaceholder.separator(rule)));
+                                UserPlaceholder.separator(rule),
+                                UserPlaceholder.needsOwner(rule)
+                                        ? new NameOwner(rule.pattern())
+                                        : null));
             } else if (rule.pattern().equals(ANY)) {
                 every |= operations;
             } else {

@@ -42,6 +42,13 @@ final class UserPlaceholder {
                 : null;
     }
 
+    /** Returns true if a rule allows a name only to its {@link NameOwner}. */
+    static boolean needsOwner(AccessRule rule) {
+        return rule.effect() == Effect.ALLOW
+                && rule.patternType() == PatternType.REGEX
+                && rule.refersToUserName();
+    }
+
     private static boolean isOneLevel(String name) {
         for (int i = 0; i < name.length(); i++) {
             if (SPECIAL_CHARACTERS.indexOf(name.charAt(i)) >= 0) {

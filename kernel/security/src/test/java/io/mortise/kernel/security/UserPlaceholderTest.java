@@ -130,6 +130,41 @@ class UserPlaceholderTest extends SecurityFixture {
                 .endsWith("whose names contain '-': press-7");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "^.*-{user}$, in-press-7, 7, press-7",
+        "dev-{user}$, dev-a-dev-b, a-dev-b, b",
+        "/{user}/, plant/ann/bob/x, ann, bob",
+        "^(in|in-x)-{user}$, in-x-ann, x-ann, ann",
+        "^m{user}\\d+$, mann12, ann, ann1",
+        "(?i)^m-{user}$, m-ann, ann, Ann"
+    })
+    void aRegularExpressionGivesANameToOneUser(
+            String pattern, String name, String owner, String other) {
+        rule(ALLOW, "User:*", REGEX, pattern, READ);
+
+        assertThat(may(named(owner), READ, name)).isTrue();
+        assertThat(may(named(other), READ, name)).isFalse();
+        assertThat(RuleFindings.of(metadata.image()))
+                .anyMatch(it -> it.contains("to only one user"));
+    }
+
+    @Test
+    void anAlternativeWithoutTheNameAppliesToEveryone() {
+        rule(ALLOW, "User:*", REGEX, "^({user}-.*|public.*)$", READ);
+
+        assertThat(may(ANN, READ, "public-news")).isTrue();
+        assertThat(may(ANN, READ, "ann-in")).isTrue();
+        assertThat(may(ANN, READ, "bob-in")).isFalse();
+    }
+
+    @Test
+    void aGroupWithTheNameOfTheWildcardAllowsNothing() {
+        rule(ALLOW, "User:*", REGEX, "^(?<mortiseUser1>a)-{user}$", READ);
+
+        assertThat(may(ANN, READ, "a-ann")).isFalse();
+    }
+
     @Test
     void aRuleThatDoesNotDelimitTheNameAllowsNothing() {
         rule(ALLOW, "User:*", REGEX, "^{user}.*", READ);

@@ -31,8 +31,7 @@ final class DeletedTenants {
         ISOLATED,
         /**
          * The kernel is not notified when a virtual host is declared again. Its marker therefore
-         * applies only while access control is active, when a tenant without rules is unusable
-         * anyway.
+         * applies until the tenant has a rule, without which it is unusable anyway.
          */
         VIRTUAL_HOST
     }
@@ -66,7 +65,7 @@ final class DeletedTenants {
      */
     static boolean isDeleted(MetadataImage image, RuleBook rules, TenantId tenant) {
         String marker = image.definitions().find(new DefinitionKey(OWNER, tenant.name()));
-        if (marker == null || (rules.isOpen() && isOfVirtualHost(marker))) {
+        if (marker == null) {
             return false;
         }
         return image.definitions().find(new DefinitionKey(Tenants.OWNER, tenant.name())) == null

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,13 +65,15 @@ public final class SecretMask {
             Pattern.compile("[A-Z]?[a-z]{1,19}+(?:[A-Z][a-z]{1,19}+){0,3}+\\d{0,3}|[A-Z]{1,12}");
 
     /**
-     * Matches a text that is one HTTP URL. The group is all after its host, if that has no
-     * reference.
+     * Matches a URL of the web at the start of a setting, in a list, or as the value of a
+     * parameter. The group is all that follows its host, up to the next URL of a list.
      */
-    private static final Pattern REQUEST_URL =
+    private static final Pattern SETTING_URL =
             Pattern.compile(
-                    "(?is)\\s*https?://(?:%s|[^/?#])*+(?!.*\\$\\{[a-z]+:)([/?].+)"
-                            .formatted(REFERENCE));
+                    "(?is)(?:^|[,=])\\s*\"?%2$s(?:%1$s|(?!,\\s*%2$s)[^/?#])*+([/?](?:(?!,\\s*%2$s).)++)"
+                            .formatted(REFERENCE, "(?:https?|wss?)://"));
+
+    private static final Pattern RESOLVED_REFERENCE = Pattern.compile("\\$\\{[a-z]+:");
 
     private SecretMask() {}
 
@@ -93,21 +94,33 @@ public final class SecretMask {
         return masked.toString();
     }
 
-    /**
-     * Returns the path and query of an HTTP URL, or an empty string if it has none or they contain
-     * a reference. Any part of them can be the secret of a webhook, even a word.
-     */
-    public static String requestTarget(String url) {
-        Matcher parts = REQUEST_URL.matcher(url);
-        return parts.matches() ? parts.group(1) : "";
+    /** Returns true if a text has a URL, and a password or named token that is no reference. */
+    public static boolean isUrlWithPassword(String text) {
+        return text.contains("://") && namedSecrets(text).findAny().isPresent();
     }
 
-    /** Like {@link #mask}, and also masks the whole {@link #requestTarget}. */
-    public static String maskWebhook(String url) {
-        String target = requestTarget(url);
-        return target.isEmpty()
-                ? mask(url)
-                : mask(url.substring(0, url.length() - target.length())) + "/" + HIDDEN;
+    /**
+     * Returns the path and query of each URL of the web in a setting, unless they contain a
+     * reference. Any part of them can be a secret, even a word.
+     */
+    public static List<String> requestTargets(String setting) {
+        return targets(setting).stream().map(it -> setting.substring(it.start, it.end)).toList();
+    }
+
+    /** Like {@link #mask}, and also masks the whole {@link #requestTargets}. */
+    public static String maskSetting(String setting) {
+        StringBuilder masked = new StringBuilder(setting);
+        targets(setting).reversed().forEach(it -> masked.replace(it.start, it.end, "/" + HIDDEN));
+        return mask(masked.toString());
+    }
+
+    private static List<Span> targets(String setting) {
+        return SETTING_URL
+                .matcher(setting)
+                .results()
+                .filter(it -> !RESOLVED_REFERENCE.matcher(it.group(1)).find())
+                .map(it -> new Span(it.start(1), it.end(1)))
+                .toList();
     }
 
     /** Returns the secrets in the order of the text. They do not overlap. */

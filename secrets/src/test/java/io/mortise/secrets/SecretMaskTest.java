@@ -4,8 +4,8 @@ package io.mortise.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
@@ -76,20 +76,34 @@ final class SecretMaskTest {
         assertThat(SecretMask.mask(text)).isEqualTo(text);
     }
 
-    @Test
-    void masksTheWholeTargetOfAWebhookUnlessItHasAReference() {
-        assertThat(SecretMask.maskWebhook("https://ntfy.example/correct-horse"))
-                .isEqualTo("https://ntfy.example/***");
-        assertThat(SecretMask.maskWebhook("http://a:b@${env:HOST}?room=blue"))
-                .isEqualTo("http://a:***@${env:HOST}/***");
-        for (String url :
-                List.of(
-                        "http://host:80",
-                        "http://host/",
-                        "http://host/in/${file:hooks/a}",
-                        "${env:URL}",
-                        "ws://host/mqtt")) {
-            assertThat(SecretMask.maskWebhook(url)).isEqualTo(url);
-        }
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://ntfy.example/correct-horse | https://ntfy.example/***",
+                "http://a:b@${env:HOST}?room=blue | http://a:***@${env:HOST}/***",
+                "wss://host/correct/horse | wss://host/***",
+                "http://a:1/horse, http://b:2,https://c/x,y | http://a:1/***,"
+                        + " http://b:2,https://c/***",
+                "slack:alerts?webhookUrl=https://host/horse |"
+                        + " slack:alerts?webhookUrl=https://host/***"
+            })
+    void masksTheWholeTargetOfEachUrlInASetting(String setting, String masked) {
+        assertThat(SecretMask.maskSetting(setting)).isEqualTo(masked);
+        assertThat(SecretMask.secretsIn(masked)).containsOnly("***");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://host:80",
+                "http://host/",
+                "http://a:9200,http://b:9200/",
+                "http://host/in/${file:hooks/a}",
+                "${env:URL}",
+                "SELECT id, 'https://shop/orders' AS link FROM orders"
+            })
+    void leavesASettingWithoutAWrittenTarget(String setting) {
+        assertThat(SecretMask.maskSetting(setting)).isEqualTo(setting);
     }
 }

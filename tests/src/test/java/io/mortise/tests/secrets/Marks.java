@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** Creates marked secrets, and records the places that show one. Thread-safe. */
 final class Marks {
-    private static final Pattern MARK = Pattern.compile("(?i)Zq7x(\\d{4})");
+    private static final Pattern MARK = Pattern.compile("(?i)Zq7x-?(\\d{4})");
     private static final Pattern BASE64 = Pattern.compile("(?:[A-Za-z0-9+/]{4}){10,}+");
     private static final int CONTEXT = 160;
 
@@ -26,6 +26,11 @@ final class Marks {
     synchronized String create(String setting) {
         owners.put(owners.size(), setting);
         return "Zq7x%04dK9vT2mW8pL4nR6sB1dF3hJ5c".formatted(owners.size() - 1);
+    }
+
+    /** Shortens a secret to a form that cannot be told from the words of a path. */
+    static String likeWords(String secret) {
+        return secret.substring(0, 4) + "-" + secret.substring(4, 8);
     }
 
     /** Searches a text, and what it holds in Base64, as Basic authentication does. */

@@ -38,7 +38,10 @@ enum UrlForm {
             case LOGIN -> plain.replace("://", "://shop:" + secret.get() + "@");
             case QUERY ->
                     plain + (scheme.equals("http") ? "/in?code=" : "?password=") + secret.get();
-            case PATH -> scheme.equals("http") ? plain + "/hooks/" + secret.get() : plain;
+            case PATH ->
+                    scheme.equals("http")
+                            ? plain + "/hooks/" + Marks.likeWords(secret.get())
+                            : plain;
         };
     }
 }

@@ -38,6 +38,10 @@ final class KeysAtUrl implements Keys {
 
     private final URL url;
     private final boolean local;
+
+    /** The source for the log. It omits a server's path, which may be a secret. */
+    private final String shown;
+
     private final Clock clock;
     private final DefaultResourceRetriever retriever =
             new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES);
@@ -52,6 +56,13 @@ final class KeysAtUrl implements Keys {
     KeysAtUrl(URL url, Clock clock) {
         this.url = url;
         this.local = url.getProtocol().equals("file");
+        this.shown =
+                local
+                        ? url.toString()
+                        : url.getProtocol()
+                                + "://"
+                                + url.getHost()
+                                + (url.getPort() < 0 ? "" : ":" + url.getPort());
         this.clock = clock;
         this.lastTryNanos = clock.nanoTime() - PAUSE_NANOS;
     }
@@ -103,7 +114,7 @@ final class KeysAtUrl implements Keys {
         try {
             read();
             if (away) {
-                LOG.info("Token verification keys can be read from {} again", url);
+                LOG.info("Token verification keys can be read from {} again", shown);
             }
             away = false;
         } catch (IOException e) {
@@ -111,9 +122,9 @@ final class KeysAtUrl implements Keys {
                 LOG.warn(
                         "Cannot read token verification keys from {}; using the {} known keys until"
                                 + " a retry succeeds: {}",
-                        url,
+                        shown,
                         last.keys().size(),
-                        e.toString());
+                        e.toString().replace(url.toString(), shown));
             }
             away = true;
         }
@@ -135,12 +146,12 @@ final class KeysAtUrl implements Keys {
             LOG.warn(
                     "Skipping {} keys of {} that cannot be parsed; the first: {}",
                     set.faults().size(),
-                    url,
+                    shown,
                     set.faults().getFirst());
         }
         loggedFaults = set.faults();
         if (set.keys().isEmpty() && (last.number() == 0 || !last.keys().isEmpty())) {
-            LOG.warn("{} has no token verification keys, so all tokens are refused", url);
+            LOG.warn("{} has no token verification keys, so all tokens are refused", shown);
         }
         last = new Reading(last.number() + 1, set.keys());
         return set;

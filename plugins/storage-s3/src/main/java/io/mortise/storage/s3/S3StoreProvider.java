@@ -99,7 +99,10 @@ public final class S3StoreProvider implements ObjectStoreProvider {
                 builder.build(),
                 bucket,
                 prefix.isEmpty() ? "" : prefix + "/",
-                endpoint == null ? "Amazon S3 in " + config.text("region") : endpoint,
+                // Messages omit the path, which may be a secret.
+                endpoint == null
+                        ? "Amazon S3 in " + config.text("region")
+                        : endpoint.replaceFirst("(://[^/?#]*).*", "$1"),
                 timeout.multipliedBy(2),
                 new AtomicReference<>(checksum.equals("md5") ? UploadChecksum.MD5 : null));
     }

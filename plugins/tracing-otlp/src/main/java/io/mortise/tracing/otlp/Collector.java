@@ -62,12 +62,12 @@ final class Collector implements AutoCloseable {
                 exporter.export(spans).join(2 * settings.timeout().toSeconds(), TimeUnit.SECONDS);
         boolean taken = result.isSuccess();
         if (taken && failing) {
-            LOG.info("Exporting spans to {} works again", settings.endpoint());
+            LOG.info("Exporting spans to {} works again", settings.server());
         } else if (!taken && !failing && !closed) {
             LOG.warn(
                     "Cannot export spans to {}: {}{}. Spans are dropped until the collector accepts"
                             + " them again",
-                    settings.endpoint(),
+                    settings.server(),
                     why(result.getFailureThrowable()),
                     settings.endpoint().getPort() == GRPC_PORT
                             ? " (4317 is the usual port of OTLP/gRPC, but this plugin uses"

@@ -152,8 +152,13 @@ record OtlpSettings(
                 Reason.INVALID_CONFIG, "plugins.tracing-otlp." + key + " " + what);
     }
 
+    /** Returns the endpoint without its path, which may be a secret. */
+    String server() {
+        return endpoint.getScheme() + "://" + endpoint.getRawAuthority();
+    }
+
     @Override
     public String toString() {
-        return endpoint.toString(); // omits the headers, which may hold secrets
+        return server(); // omits the headers, which may hold secrets
     }
 }

@@ -73,7 +73,7 @@ final class OtlpTracer implements Tracer {
         // Loads the classes here, rather than on an event loop.
         samples("00-" + "1".repeat(32) + "-" + "1".repeat(16) + "-01");
         this.exports = scheduler.repeat(this::export, PAUSE_NANOS);
-        LOG.info("Exporting spans to {}", settings.endpoint());
+        LOG.info("Exporting spans to {}", settings.server());
     }
 
     /** Samples by trace id, so that either all spans of a message are recorded or none. */

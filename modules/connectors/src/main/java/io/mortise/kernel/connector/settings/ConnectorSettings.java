@@ -117,9 +117,6 @@ public final class ConnectorSettings {
     private static final Pattern AUTHORIZATION =
             Pattern.compile("(?i)(?:Bearer|Basic|Token|ApiKey) +(\\S+)");
 
-    /** Matches the names of settings whose URL may be that of a webhook. */
-    private static final Pattern WEBHOOK = Pattern.compile("(?i)url|.*hook.*");
-
     private static final String STARS =
             "contains the placeholder of a masked secret: write the secret itself, or a reference"
                     + " to it";
@@ -242,15 +239,12 @@ public final class ConnectorSettings {
     private static Redaction redaction(
             SettingNames names, Map<String, String> given, SecretReferences.Resolved resolved) {
         Map<String, String> shown = new HashMap<>();
-        given.forEach(
-                (name, value) -> {
-                    String target =
-                            WEBHOOK.matcher(name).matches() ? SecretMask.requestTarget(value) : "";
-                    if (!target.isEmpty()) {
-                        shown.put(value, SecretMask.maskWebhook(value));
-                        shown.put(target, "/" + HIDDEN);
-                    }
-                });
+        for (String value : given.values()) {
+            for (String target : SecretMask.requestTargets(value)) {
+                shown.put(value, SecretMask.maskSetting(value));
+                shown.put(target, "/" + HIDDEN);
+            }
+        }
         for (Map.Entry<String, String> setting : resolved.values().entrySet()) {
             if (names.isSecret(setting.getKey())) {
                 shown.put(setting.getValue(), HIDDEN);
@@ -278,9 +272,7 @@ public final class ConnectorSettings {
 
     /** Returns true if a given value is the masked form of a stored one, which then stays. */
     public static boolean standsFor(String given, String stored) {
-        return given.equals(HIDDEN)
-                || given.equals(SecretMask.mask(stored))
-                || given.equals(SecretMask.maskWebhook(stored));
+        return given.equals(HIDDEN) || given.equals(SecretMask.maskSetting(stored));
     }
 
     /**
@@ -299,14 +291,8 @@ public final class ConnectorSettings {
                 (name, value) -> {
                     boolean secret = connector == null || names.isSecret(name);
                     boolean hidden = secret && !SecretSyntax.isReference(value);
-                    shown.put(name, hidden ? HIDDEN : masked(name, value));
+                    shown.put(name, hidden ? HIDDEN : SecretMask.maskSetting(value));
                 });
         return shown;
-    }
-
-    private static String masked(String name, String value) {
-        return WEBHOOK.matcher(name).matches()
-                ? SecretMask.maskWebhook(value)
-                : SecretMask.mask(value);
     }
 }

@@ -7,20 +7,37 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
+import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 
 /** References and placeholders in the settings of plugins. */
 final class PluginSecretsTest {
     private static final String KEY = "$" + "k".repeat(40);
 
-    @TempDir private Path folder;
+    /** Creates directories in /tmp, because the default parent is private on some systems. */
+    static final class PublicParent implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("/tmp"), "conf");
+        }
+    }
+
+    @TempDir(factory = PublicParent.class)
+    private Path folder;
 
     private ConfigDirectory withSecret(String value) throws Exception {
         Files.writeString(
@@ -28,12 +45,11 @@ final class PluginSecretsTest {
         return new ConfigDirectory(folder, Map.of("SIGNING_KEY", KEY));
     }
 
-    private void check(ConfigDirectory conf) throws Exception {
-        var _ =
-                EmbeddedBroker.builder(folder.resolve("data"))
-                        .bundles(Shipped.home().resolve("plugins"))
-                        .config(conf)
-                        .check();
+    private List<String> check(ConfigDirectory conf) throws Exception {
+        return EmbeddedBroker.builder(folder.resolve("data"))
+                .bundles(Shipped.home().resolve("plugins"))
+                .config(conf)
+                .check();
     }
 
     @Test
@@ -56,5 +72,60 @@ final class PluginSecretsTest {
                     .hasMessageContaining(
                             "plugins.auth-jwt.secret: the value looks like a placeholder");
         }
+    }
+
+    @Test
+    void aSecretThatConnectorsCanReadIsRefused() throws Exception {
+        Files.writeString(Files.createDirectory(folder.resolve("secrets")).resolve("key"), KEY);
+
+        assertThatThrownBy(() -> check(withSecret("${file:secrets/key}")))
+                .hasMessageContainingAll("plugins.auth-jwt", "which connectors can read too");
+    }
+
+    @Test
+    void aSecretThatEveryUserCanReadIsRefused() throws Exception {
+        Path key = Files.writeString(folder.resolve("key"), KEY);
+        Path config = withSecret("${env:SIGNING_KEY}").file();
+        chmod(key, "rw-r--r--");
+        chmod(config, "rw-r--r--");
+        chmod(folder, "rwxr-xr-x");
+        check(withSecret("${env:SIGNING_KEY}"));
+
+        assertThatThrownBy(() -> check(withSecret("${file:key}")))
+                .hasMessageContaining("chmod o-rwx " + key);
+        var administrator = Map.of("MORTISE_ADMIN_PASSWORD_FILE", key.toString());
+        assertThatThrownBy(new ConfigDirectory(folder, administrator)::administrator)
+                .hasMessageContaining("chmod o-rwx " + key);
+        Files.writeString(config, "plugins: {auth-jdbc: {url: 'jdbc:mysql://db?password=pin'}}");
+        assertThatThrownBy(() -> check(new ConfigDirectory(folder)))
+                .hasMessageContainingAll("plugins.auth-jdbc.url", "chmod o-rwx " + config);
+        assertThatThrownBy(() -> check(withSecret("k".repeat(40))))
+                .hasMessageContainingAll("plugins.auth-jwt.secret", "chmod o-rwx " + config);
+
+        chmod(key, "rw-r-----");
+        check(withSecret("${file:key}"));
+        chmod(config, "rw-r-----");
+        check(withSecret("k".repeat(40)));
+    }
+
+    @Test
+    void connectorsAreRefusedAFileThatEveryUserCanRead() throws Exception {
+        Path secrets = Files.createDirectory(folder.resolve("secrets"));
+        chmod(Files.writeString(secrets.resolve("pin"), "pin"), "rw-r--r--");
+        chmod(secrets, "rwxr-xr-x");
+        chmod(folder, "rwxr-xr-x");
+        var files = new ConfinedFiles(List.of(secrets));
+
+        assertThat(check(new ConfigDirectory(folder)))
+                .anyMatch(it -> it.contains("chmod o-rwx " + secrets));
+        assertThatThrownBy(() -> files.read("pin")).hasMessageContaining("chmod o-rwx");
+
+        chmod(secrets, "rwxr-x---");
+        assertThat(check(new ConfigDirectory(folder))).noneMatch(it -> it.contains("chmod"));
+        assertThat(files.read("pin")).asString().isEqualTo("pin");
+    }
+
+    private static void chmod(Path file, String mode) throws Exception {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     }
 }

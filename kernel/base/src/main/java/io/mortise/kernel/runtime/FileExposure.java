@@ -3,22 +3,44 @@
 package io.mortise.kernel.runtime;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.stream.Stream;
 
 /** Tells whether a file is suitable for secrets. */
 public final class FileExposure {
+    /** Container engines put secrets here with the mode 0444, and not all mount them read-only. */
+    private static final Path CONTAINER_SECRETS = Path.of("/run/secrets");
+
     private FileExposure() {}
+
+    /** Throws an exception with the {@link #remedy} if a file {@link #isWorldReadable}. */
+    public static void requirePrivate(Path file) throws IOException {
+        if (isWorldReadable(file)) {
+            throw new IOException(remedy(file));
+        }
+    }
+
+    /** Returns the error message for a file with secrets that {@link #isWorldReadable}. */
+    public static String remedy(Path file) {
+        return "every user of this machine can read the secrets in %1$s. Run 'chmod o-rwx %1$s', or mount it read-only in a container"
+                .formatted(file);
+    }
 
     /**
      * Returns true if every user of the machine can read a file, and its mode could prevent that. A
-     * read-only mount, such as a Secret of Kubernetes, does not count: it is protected by who can
-     * see the mount.
+     * read-only mount, such as a Secret of Kubernetes, does not count, and neither does a secret of
+     * Docker: they are protected by who can see the mount.
      */
     public static boolean isWorldReadable(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return false; // A pipe has no real path.
+        }
         Path real = file.toRealPath();
-        if (!real.getFileSystem().supportedFileAttributeViews().contains("posix")
+        if (real.startsWith(CONTAINER_SECRETS)
+                || !real.getFileSystem().supportedFileAttributeViews().contains("posix")
                 || !Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ)) {
             return false;
         }
@@ -29,6 +51,23 @@ public final class FileExposure {
             }
         }
         return !isOnReadOnlyMount(real);
+    }
+
+    /** Returns true if a directory exists, and a file below it {@link #isWorldReadable}. */
+    public static boolean hasWorldReadableFile(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.walk(directory.toRealPath())) {
+            for (Path file : files.toList()) {
+                if (isWorldReadable(file)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private static boolean isOnReadOnlyMount(Path file) {

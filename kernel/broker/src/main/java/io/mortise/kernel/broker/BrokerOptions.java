@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The options with which a broker is started.
@@ -103,35 +102,7 @@ public record BrokerOptions(
                         + " to the file, or remove the setting");
         }
         if (file != null) {
-            requireHiddenFromConnectors(file);
-        }
-    }
-
-    /**
-     * Refuses a users.yaml that reads a secret from a file or variable that connectors can read. A
-     * user with the right to create connectors could otherwise have one send another user's
-     * password to an external server.
-     */
-    private void requireHiddenFromConnectors(UsersFile file) {
-        List<String> prefixes = config.connectors().secretVariables();
-        List<String> exposed =
-                Stream.concat(
-                                file.variables().stream()
-                                        .filter(it -> prefixes.stream().anyMatch(it::startsWith)),
-                                file.files().stream()
-                                        .filter(
-                                                it ->
-                                                        secretDirectories().stream()
-                                                                .anyMatch(it::startsWith))
-                                        .map(Path::toString))
-                        .sorted()
-                        .toList();
-        if (!exposed.isEmpty()) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    ("users.yaml reads secrets from %s, which connectors can read too. Move them"
-                         + " out of connectors.secretVariables and connectors.secretDirectories")
-                            .formatted(String.join(", ", exposed)));
+            new ConnectorSecrets(this).requireHidden("users.yaml", file.variables(), file.files());
         }
     }
 

@@ -319,6 +319,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         public List<String> check() {
             BrokerOptions options = options();
             options.checkUsersFile(options.users());
+            var connectorSecrets = new ConnectorSecrets(options);
+            connectorSecrets.requireHidden();
             BrokerConfig checked = options.config();
             if (checked.cluster() != null) {
                 ClusterRoles.find().orElseThrow().check(options);
@@ -333,6 +335,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             List<String> notes = new ArrayList<>(present.missing(StoredDataCheck.run(options)));
             notes.addAll(present.check(checked));
             notes.addAll(present.unloadable(options.offeredBundles()));
+            notes.addAll(connectorSecrets.notes());
             return notes;
         }
 
@@ -346,6 +349,7 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public EmbeddedBroker start() throws IOException, InterruptedException {
             BrokerOptions options = options();
+            new ConnectorSecrets(options).requireHidden();
             if (options.config().cluster() != null) {
                 return new EmbeddedBroker(ClusterRoles.find().orElseThrow().start(options));
             }

@@ -43,12 +43,9 @@ final class PluginSettingsValidator {
             throw refusal(
                     line + " is not a setting of " + descriptor.title() + hint(descriptor, key));
         }
-        String placeholder =
-                setting.secret() && !section.resolved().contains(key)
-                        ? SecretValues.findPlaceholder(given)
-                        : null;
-        if (placeholder != null) {
-            throw refusal(line + ": " + placeholder);
+        String fault = SecretValues.findFault(section, key, setting.secret());
+        if (fault != null) {
+            throw refusal(line + ": " + fault);
         }
         String value =
                 switch (setting.type()) {

@@ -29,11 +29,15 @@ public final class BrokerConfigReader {
     }
 
     private final String file;
-    private final SecretValues secrets;
+    private final Map<String, String> environment;
 
-    private BrokerConfigReader(String file, Map<String, String> environment) {
+    /** True if every user of the machine can read the file. */
+    private final boolean exposed;
+
+    private BrokerConfigReader(String file, Map<String, String> environment, boolean exposed) {
         this.file = file;
-        this.secrets = new SecretValues(Path.of(file), environment);
+        this.environment = environment;
+        this.exposed = exposed;
     }
 
     /**
@@ -43,18 +47,19 @@ public final class BrokerConfigReader {
      * @param text the YAML text, or an empty string for the defaults
      */
     public static BrokerConfig read(String file, String text) throws ConfigException {
-        return read(file, Yaml.parse(file, text), System.getenv());
+        return read(file, Yaml.parse(file, text), System.getenv(), false);
     }
 
-    static BrokerConfig read(String file, Yaml.Mapping root, Map<String, String> environment)
+    static BrokerConfig read(
+            String file, Yaml.Mapping root, Map<String, String> environment, boolean exposed)
             throws ConfigException {
-        return new BrokerConfigReader(file, environment).read(new Section(file, "", root));
+        return new BrokerConfigReader(file, environment, exposed).read(new Section(file, "", root));
     }
 
     /** Returns the valid top-level keys, which it collects by reading an empty configuration. */
     static Set<String> topLevel() throws ConfigException {
         var empty = new Section("", "", new Yaml.Mapping(1, Map.of(), Map.of()));
-        new BrokerConfigReader("", Map.of()).read(empty);
+        new BrokerConfigReader("", Map.of(), false).read(empty);
         return empty.known();
     }
 
@@ -203,7 +208,8 @@ public final class BrokerConfigReader {
     private Map<String, PluginSection> plugins(Section section) throws ConfigException {
         Map<String, PluginSection> plugins = new LinkedHashMap<>();
         for (String id : section.keys()) {
-            plugins.put(id, secrets.readPlugin(section.section(id)));
+            var secrets = new SecretValues(Path.of(file), environment);
+            plugins.put(id, secrets.readPlugin(section.section(id), exposed));
         }
         return plugins;
     }

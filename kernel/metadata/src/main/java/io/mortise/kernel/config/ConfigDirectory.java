@@ -34,7 +34,7 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
 
     /** Reads mortise.yaml and the environment, and uses defaults for settings that neither has. */
     public BrokerConfig config() throws ConfigException {
-        return BrokerConfigReader.read(file().toString(), root(), environment);
+        return BrokerConfigReader.read(file().toString(), root(), environment, isExposed(file()));
     }
 
     Yaml.Mapping root() throws ConfigException {
@@ -72,21 +72,15 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
         }
         var secrets = new SecretValues(users, environment);
         UsersFile file = UsersFile.read(users, text, secrets);
-        if (secrets.hasInlineSecret()) {
-            requirePrivate(users);
+        if (secrets.hasInlineSecret() && isExposed(users)) {
+            throw new ConfigException(FileExposure.remedy(users));
         }
         return file;
     }
 
-    private static void requirePrivate(Path file) throws ConfigException {
+    private static boolean isExposed(Path file) throws ConfigException {
         try {
-            if (FileExposure.isWorldReadable(file)) {
-                throw new ConfigException(
-                        ("%1$s has secrets, and every user of this machine can read it. Run 'chmod"
-                             + " o-rwx %1$s', mount it read-only in a container, or replace the"
-                             + " secrets with ${env:NAME} or ${file:PATH}")
-                                .formatted(file));
-            }
+            return FileExposure.isWorldReadable(file);
         } catch (IOException e) {
             throw new ConfigException("cannot check who can read " + file + ": " + e.getMessage());
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.WholeFile;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
@@ -23,7 +24,9 @@ import java.util.Map;
 public record FirstAdministrator(String name, @Nullable String password) {
     private static final String USER = "MORTISE_ADMIN_USER";
     private static final String PASSWORD = "MORTISE_ADMIN_PASSWORD";
-    private static final String PASSWORD_FILE = "MORTISE_ADMIN_PASSWORD_FILE";
+
+    /** The variable that names a file with the password. */
+    public static final String PASSWORD_FILE = "MORTISE_ADMIN_PASSWORD_FILE";
 
     /** Returns the administrator, or null if all its variables are unset or empty. */
     static @Nullable FirstAdministrator of(Map<String, String> environment) throws ConfigException {
@@ -65,6 +68,7 @@ public record FirstAdministrator(String name, @Nullable String password) {
 
     private static String read(String file) throws ConfigException {
         try {
+            FileExposure.requirePrivate(Path.of(file));
             return ConfigText.decoded(file, WholeFile.read(Path.of(file)));
         } catch (IOException unreadable) {
             throw new ConfigException(PASSWORD_FILE + ": " + unreadable.getMessage());

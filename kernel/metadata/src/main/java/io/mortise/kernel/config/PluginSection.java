@@ -14,12 +14,14 @@ import java.util.Set;
  * @param settings the values by key; nested keys are joined by dots and list items by commas
  * @param variables the environment variable that supplied a setting, by key
  * @param resolved the keys whose values were read from a reference
+ * @param sources the places from which secrets were read
  * @param where the file and line, or the variable, for error messages
  */
 public record PluginSection(
         Map<String, String> settings,
         Map<String, String> variables,
         Set<String> resolved,
+        SecretSources sources,
         String where) {
     public PluginSection {
         resolved = Set.copyOf(resolved);
@@ -29,7 +31,7 @@ public record PluginSection(
 
     /** Creates a section without settings from the environment. */
     public PluginSection(Map<String, String> settings, String where) {
-        this(settings, Map.of(), Set.of(), where);
+        this(settings, Map.of(), Set.of(), SecretSources.NONE, where);
     }
 
     /** Returns a copy in which keys from the environment are spelled as in {@code known}. */
@@ -47,6 +49,6 @@ public record PluginSection(
                 }
             }
         }
-        return new PluginSection(values, origins, references, where);
+        return new PluginSection(values, origins, references, sources, where);
     }
 }

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.WholeFile;
+import io.mortise.secrets.SecretMask;
 import io.mortise.secrets.SecretSyntax;
 
 import org.jspecify.annotations.Nullable;
@@ -65,8 +67,12 @@ public final class SecretValues {
         return secret == null ? value : secret;
     }
 
-    /** Returns the settings of a plugin, with each value resolved that is a reference. */
-    PluginSection readPlugin(Section section) throws ConfigException {
+    /**
+     * Returns the settings of a plugin, with each value resolved that is a reference.
+     *
+     * @param exposed whether every user of the machine can read the file
+     */
+    PluginSection readPlugin(Section section, boolean exposed) throws ConfigException {
         PluginSection written = section.flattened();
         Map<String, String> settings = new HashMap<>(written.settings());
         Set<String> resolved = new HashSet<>();
@@ -77,11 +83,31 @@ public final class SecretValues {
                 resolved.add(setting.getKey());
             }
         }
-        return new PluginSection(settings, written.variables(), resolved, written.where());
+        var sources = new SecretSources(readVariables, readFiles, exposed ? file : null);
+        return new PluginSection(settings, written.variables(), resolved, sources, written.where());
+    }
+
+    /**
+     * Returns why a plugin's setting cannot hold its secret as it is written, or null if it can.
+     *
+     * @param secret whether the plugin declares the setting as a secret. Any other setting can have
+     *     a password inside a URL
+     */
+    public static @Nullable String findFault(PluginSection section, String key, boolean secret) {
+        String value = section.settings().getOrDefault(key, "");
+        if (value.isEmpty() || section.resolved().contains(key)) {
+            return null;
+        }
+        String placeholder = secret ? findPlaceholder(value) : null;
+        Path exposed = section.sources().exposedFile();
+        if (placeholder != null || exposed == null || section.variables().containsKey(key)) {
+            return placeholder;
+        }
+        return secret || SecretMask.isUrlWithPassword(value) ? FileExposure.remedy(exposed) : null;
     }
 
     /** Returns why a text that is not a reference cannot be a secret, or null if it can. */
-    public static @Nullable String findPlaceholder(String text) {
+    static @Nullable String findPlaceholder(String text) {
         return SecretSyntax.isPlaceholder(text)
                 ? "the value looks like a placeholder, and would become the secret itself."
                         + " Write ${env:NAME} or ${file:PATH} as the whole value"
@@ -123,6 +149,7 @@ public final class SecretValues {
         try {
             Path secret = file.resolveSibling(HomePath.of(section, key, name));
             readFiles.add(secret.toAbsolutePath().normalize());
+            FileExposure.requirePrivate(secret);
             return ConfigText.decoded(secret.toString(), WholeFile.read(secret));
         } catch (ConfigException fault) {
             throw new IOException(fault);

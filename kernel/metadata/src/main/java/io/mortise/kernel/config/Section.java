@@ -225,7 +225,7 @@ final class Section {
         }
         flat.keySet().removeIf(key -> Environment.spelling(key, overriding.keySet()) != null);
         flat.putAll(overriding);
-        return new PluginSection(flat, variables, Set.of(), where);
+        return new PluginSection(flat, variables, Set.of(), SecretSources.NONE, where);
     }
 
     private record Leaf(String key, String text, int line, @Nullable String variable) {}

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
+import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.PlainFailure;
 
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,8 @@ import java.util.List;
 
 /**
  * Reads small files below a set of allowed directories, by names from untrusted sources. Names that
- * lead outside these directories, through {@code ..} or symbolic links, are rejected. Thread-safe
- * and blocking.
+ * lead outside these directories, through {@code ..} or symbolic links, are rejected, and so are
+ * files that every user of the machine can read. Thread-safe and blocking.
  */
 public final class ConfinedFiles {
     private static final int MAX_BYTES = 1 << 20;
@@ -86,6 +87,7 @@ public final class ConfinedFiles {
             if (!Files.isRegularFile(real, LinkOption.NOFOLLOW_LINKS)) {
                 throw new IOException(file + " is not a regular file");
             }
+            FileExposure.requirePrivate(real);
             try (InputStream in = Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS)) {
                 byte[] bytes = in.readNBytes(MAX_BYTES + 1);
                 if (bytes.length > MAX_BYTES) {

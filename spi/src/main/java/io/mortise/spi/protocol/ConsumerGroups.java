@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
 @ConsumerType
 public interface ConsumerGroups {
     /**
-     * Returns the names of a tenant's groups in no particular order. The result is empty while the
-     * groups are being loaded.
+     * Returns the names of a tenant's groups in no particular order. While the groups are being
+     * loaded, the stage waits or fails with {@code NOT_READY}, because a topic that no group reads
+     * may be deleted.
      */
     CompletionStage<Collection<String>> groupNames(TenantId tenant);
 

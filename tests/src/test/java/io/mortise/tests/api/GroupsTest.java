@@ -214,11 +214,14 @@ class GroupsTest {
             first.post("/groups/old/create", "{'to': 'earliest', 'topic': 'loaded'}");
             first.command(0, "tenant", "create", "acme");
             first.post("/topics?tenant=acme", "{'name': 'own'}");
+            first.post("/messages?tenant=acme", "{'topic': 'own', 'value': 'unread'}");
             first.post("/groups/quiet/create?tenant=acme", "{'to': 'earliest', 'topic': 'own'}");
         }
         try (var second = new LiveApi(folder)) {
             second.refused(
                     409, "POST", "/groups/old/create", "{'to': 'latest', 'topic': 'loaded'}");
+            assertThat(second.refused(409, "DELETE", "/topics/own?tenant=acme", ""))
+                    .contains("group 'quiet' (1 unread)");
 
             assertThat(second.get("/groups/old").path("lag").asInt()).isOne();
             second.await(

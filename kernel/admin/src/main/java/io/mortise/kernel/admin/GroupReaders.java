@@ -4,8 +4,11 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.RetentionMode;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
@@ -14,17 +17,25 @@ import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The consumer groups that read a topic. They do not depend on it, as in Kafka and RocketMQ. */
+/**
+ * The consumer groups that read a topic. Their unread records do not prevent a deletion by Kafka's
+ * or RocketMQ's tools, as on those brokers.
+ */
 public final class GroupReaders implements TopicReaders {
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
+    private final BooleanSupplier protocolsStarted;
 
     /**
      * The topics for which no consumer group had a position. One search after each start or change
@@ -32,7 +43,9 @@ public final class GroupReaders implements TopicReaders {
      */
     private final Set<TopicId> groupsSearched = ConcurrentHashMap.newKeySet();
 
-    public GroupReaders(BrokerTopics topics, RunningProtocols protocols) {
+    public GroupReaders(
+            BrokerTopics topics, RunningProtocols protocols, BooleanSupplier protocolsStarted) {
+        this.protocolsStarted = protocolsStarted;
         this.topics = topics;
         this.protocols = protocols;
     }
@@ -44,6 +57,12 @@ public final class GroupReaders implements TopicReaders {
 
     @Override
     public boolean preventsDeletion() {
+        return false;
+    }
+
+    /** Returns false, because reading every group would delay each deletion by a protocol. */
+    @Override
+    public boolean isLoggedAsLoss() {
         return false;
     }
 
@@ -93,7 +112,50 @@ public final class GroupReaders implements TopicReaders {
 
     @Override
     public Stream<Dependent> dependents(Topic topic, int limit) {
-        return Stream.empty();
+        if (TopicLosses.ofDeletion(topic, "").bounds().isEmpty()) {
+            return Stream.empty();
+        } else if (!protocolsStarted.getAsBoolean()) {
+            throw new RefusedException(
+                    Reason.NOT_READY, "the consumer groups are not loaded yet; try again");
+        }
+        List<Dependent> found = new ArrayList<>();
+        protocols.eachGroup(
+                topic.tenant(),
+                (_, _) -> found.size() < limit,
+                (_, group) -> {
+                    Dependent dependent = reads(group, topic) ? dependent(group, topic) : null;
+                    if (dependent != null) {
+                        found.add(dependent);
+                    }
+                });
+        return found.stream();
+    }
+
+    /** Counts all records of a partition in which the group has no position. */
+    private static @Nullable Dependent dependent(Group group, Topic topic) {
+        if (TopicFigures.unavailablePartitions(topic) > 0) {
+            return new Dependent(group.name(), "it cannot count those of unavailable partitions");
+        }
+        Map<Integer, Position> positions = new HashMap<>();
+        group.positions().stream()
+                .filter(it -> it.topic().equals(topic.name()))
+                .forEach(it -> positions.put(it.partition(), it));
+        long unread =
+                TopicFigures.partitions(topic)
+                        .mapToLong(it -> unread(it, positions.get(it.index())))
+                        .sum();
+        return unread == 0 ? null : new Dependent(group.name(), unread + " unread");
+    }
+
+    /** Includes the records that are appended but not yet visible. */
+    private static long unread(Partition partition, @Nullable Position position) {
+        long stored =
+                position == null
+                        ? TopicFigures.messagesIn(partition)
+                        : TopicFigures.messagesFrom(partition, position.offset())
+                                - position.confirmedBeyond();
+        return Math.max(0, stored)
+                + Math.max(0, partition.logEndOffset() - partition.highWatermark());
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class TopicDependents {
     }
 
     private CompletableFuture<Optional<String>> lossWarning(Topic topic) {
-        return describe(topic, kind -> !kind.preventsDeletion(), "")
+        return describe(topic, TopicReaders::isLoggedAsLoss, "")
                 .exceptionally(_ -> "")
                 .thenApply(
                         dependents ->
@@ -103,7 +103,7 @@ public final class TopicDependents {
     /** Like {@link #names}, but does not fail if they are unknown. */
     String namesOrAny(Topic topic) {
         return describe(topic, _ -> true, "")
-                .exceptionally(_ -> "any queues and sessions that needed it")
+                .exceptionally(_ -> "any queues, sessions and groups that needed it")
                 .join();
     }
 

@@ -26,7 +26,12 @@ public final class TopicFigures {
 
     /** Returns the number of offsets in a partition that are not transaction markers. */
     public static long messagesIn(Partition partition) {
-        long start = partition.logStartOffset();
+        return messagesFrom(partition, 0);
+    }
+
+    /** Like {@link #messagesIn}, for the offsets from a given one. */
+    public static long messagesFrom(Partition partition, long offset) {
+        long start = Math.max(offset, partition.logStartOffset());
         long end = Math.max(start, partition.highWatermark());
         long markers =
                 partition instanceof TransactionalPartition log

@@ -47,6 +47,11 @@ public interface TopicReaders {
      */
     boolean preventsDeletion();
 
+    /** Returns true if the dependents are logged when a protocol deletes their topic. */
+    default boolean isLoggedAsLoss() {
+        return !preventsDeletion();
+    }
+
     /** Offers the readers that the caller may see. */
     void list(AdminCall call, Topic topic, Page<Reader> page);
 

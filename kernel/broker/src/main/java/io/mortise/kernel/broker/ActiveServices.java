@@ -242,7 +242,7 @@ final class ActiveServices {
                         List.of(
                                 new QueueReaders(topics, queues, protocols),
                                 new SessionReaders(topics, sessions, listeners),
-                                new GroupReaders(topics, protocols),
+                                new GroupReaders(topics, protocols, readiness::hasStarted),
                                 new HeldMessageReaders(held.directory())));
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         closings.add(

@@ -35,6 +35,11 @@ public final class Readiness {
         started = true;
     }
 
+    /** Returns true from {@link #started} until {@link #stopping}. */
+    boolean hasStarted() {
+        return started;
+    }
+
     /** Called when the stored queues and sessions have been replayed. */
     public void sessionsReplayed() {
         sessionsReplayed = true;

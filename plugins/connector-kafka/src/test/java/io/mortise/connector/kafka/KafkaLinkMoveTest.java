@@ -211,7 +211,7 @@ class KafkaLinkMoveTest extends LinkFixture {
                     .hasMessageContaining("has returned to the source");
             assertThatThrownBy(() -> broker.request("DELETE", "/connectors/old", null))
                     .hasMessageContaining("keeps forgotten producers out");
-            broker.request("DELETE", "/topics/r.ledger", null);
+            broker.request("POST", "/topics/r.ledger/delete", "{\"force\": true}");
             awaitEqual(broker, "r.ledger");
         }
     }

@@ -5,6 +5,8 @@ package io.mortise.protocol.kafka.coordinator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -16,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +51,7 @@ public final class GroupCoordinators implements AutoCloseable {
     private final GroupConfigs configs;
     private final Map<TenantId, TenantGroups> started = new HashMap<>();
     private final Map<TenantId, CompletableFuture<Void>> starting = new HashMap<>();
+    private final Set<CompletableFuture<?>> awaitingLoad = new HashSet<>();
     private volatile boolean ready;
     private boolean closed;
 
@@ -94,6 +100,41 @@ public final class GroupCoordinators implements AutoCloseable {
     /** Like {@link #find}, but starts no coordinator for a tenant that has never had groups. */
     @Nullable Groups running(TenantId tenant) {
         return context.broker().topics().find(tenant, OFFSETS_TOPIC) == null ? null : find(tenant);
+    }
+
+    /**
+     * Like {@link #running}, but waits up to ten seconds until the groups are loaded. The stage
+     * fails with {@code NOT_READY} if they are not.
+     */
+    CompletionStage<@Nullable Groups> whenLoaded(TenantId tenant) {
+        var result = new CompletableFuture<@Nullable Groups>();
+        if (context.broker().topics().find(tenant, OFFSETS_TOPIC) == null) {
+            result.complete(null);
+        } else {
+            find(tenant);
+            pollLoaded(tenant, result, MAX_LOAD_POLLS);
+        }
+        return result;
+    }
+
+    private synchronized void pollLoaded(
+            TenantId tenant, CompletableFuture<@Nullable Groups> result, int polls) {
+        awaitingLoad.remove(result);
+        TenantGroups groups = started.get(tenant);
+        if (groups != null && groups.loaded()) {
+            result.complete(groups.groups());
+        } else if (closed || polls == 0) {
+            result.completeExceptionally(notLoaded());
+        } else {
+            awaitingLoad.add(result);
+            context.scheduler()
+                    .schedule(() -> pollLoaded(tenant, result, polls - 1), LOAD_POLL_NANOS);
+        }
+    }
+
+    static RefusedException notLoaded() {
+        return new RefusedException(
+                Reason.NOT_READY, "Kafka's consumer groups are not loaded yet; try again");
     }
 
     private void start(TenantId tenant) {
@@ -171,6 +212,7 @@ public final class GroupCoordinators implements AutoCloseable {
         closed = true;
         started.values().forEach(TenantGroups::close);
         started.clear();
+        List.copyOf(awaitingLoad).forEach(it -> it.completeExceptionally(notLoaded()));
         configs.close();
     }
 }

@@ -37,12 +37,21 @@ public final class GroupListing implements ConsumerGroups {
 
     @Override
     public CompletionStage<Collection<String>> groupNames(TenantId tenant) {
-        Groups groups = coordinators.running(tenant);
+        return coordinators.whenLoaded(tenant).thenCompose(GroupListing::names);
+    }
+
+    private static CompletionStage<Collection<String>> names(@Nullable Groups groups) {
         if (groups == null) {
             return CompletableFuture.completedFuture(List.of());
         }
         return groups.listGroups(client(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
-                .thenApply(answer -> answer.groups().stream().map(it -> it.groupId()).toList());
+                .thenApply(
+                        answer -> {
+                            if (answer.errorCode() != Errors.NONE.code()) {
+                                throw GroupCoordinators.notLoaded();
+                            }
+                            return answer.groups().stream().map(it -> it.groupId()).toList();
+                        });
     }
 
     @Override

@@ -69,6 +69,8 @@ export async function deleteSession(name) {
   await see("alarms/#");
   await see("sent", row("alarms, partition"));
   await press("Delete session");
+  await see("1 session will be lost", dialog);
+  await captureDialog("delete-session");
   await submit("Delete session", "Deleted the session");
   await see("gateway-north");
   await gone(row(name));

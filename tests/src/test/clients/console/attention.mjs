@@ -46,7 +46,8 @@ export async function forgetTopic(group) {
   await follow(group);
   await capture("stuck-group");
   await press("Forget a topic");
-  await see("The group loses its offsets in 1 partition", dialog);
+  await press("Preview", dialog);
+  await see("1 position will be lost", dialog);
   await capture("forget-topic");
   await submit("Delete offsets", "Deleted the offsets");
 }

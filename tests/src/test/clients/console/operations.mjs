@@ -141,6 +141,9 @@ export async function retainedMessages(level) {
   await accessible();
   await closeDialog();
   await press("Delete by filter");
+  await press("Count", dialog);
+  await see("2 messages will be lost", dialog);
+  await captureDialog("delete-retained");
   await submit("Delete", "Deleted 2 retained messages");
   await see("Nothing matches");
 }
@@ -155,6 +158,8 @@ export async function delayedMessages(name) {
   await submit("Discard message", "Discarded 1 delayed message");
   await gone(row("onerror"));
   await press("Discard all");
+  await see("has 1 delayed messages", dialog);
+  await captureDialog("discard-delayed");
   await submit("Discard all", "Discarded 1 delayed message");
   await see("No message is delayed");
 }

@@ -56,7 +56,7 @@ export interface Removal {
   confirm: () => Promise<string>;
 }
 
-/** Finds what the deletion of a queue or policy would discard. */
+/** Finds what the deletion of an exchange, queue or policy would discard. */
 export async function previewRemoval(kind: Kind, object: TopologyObject, label: string): Promise<Removal> {
   const { loss, confirm } = await preview<Answer<"deleteTopologyObject">>("POST", `/topology/${kind}/delete`, object);
   return { loss, confirm: async () => removed(await confirm(), label) };

@@ -3,21 +3,20 @@
 
 import { useState } from "preact/hooks";
 import { change, path, request } from "../api/client";
-import { preview } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs, confined } from "../api/session";
 import type { ConnectorPool, ConnectorRow } from "../api/types";
 import { go, href } from "../route";
 import { count } from "../text/format";
 import { visible } from "../text/visible";
-import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
 import { Await, Card, Empty, Facts, Page, Problem, State, Tabs, Tile } from "../ui/layout";
-import { LossNote } from "../ui/LossNote";
+import { confirmDeletion, useGuardedSave } from "../ui/LossNote";
 import { Named } from "../ui/Name";
 import { LocalList, Table } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
-import { attempt, toastFailure } from "../ui/toasts";
+import { attempt } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ConnectorForm } from "./ConnectorForm";
 import { ConnectorTrial } from "./ConnectorTrial";
@@ -126,25 +125,24 @@ function Actions({ connector: { name, tenant, paused, settings } }: Props) {
     const { ok, message } = await request<{ ok: boolean; message: string }>("POST", path`/connectors/${name}/test`);
     if (!ok) throw new Error(message);
   };
-  const remove = async () => {
-    const previewed = await preview("POST", path`/connectors/${name}/delete`, {}, { tenant });
-    const run = async () => {
-      await previewed.confirm();
-      go("connectors");
-      return `Deleted connector ${name}`;
-    };
-    openDialog(
-      <FormDialog title="Delete connector?" action="Delete connector" danger onSubmit={run}>
-        <p>
+  const remove = () =>
+    confirmDeletion({
+      action: "Delete connector",
+      consequence: (
+        <>
           The connector <Named name={name} /> stops and is deleted with its settings. What it wrote stays.
-        </p>
-        {previewed.loss.findings.length > 0 && <LossNote loss={previewed.loss} />}
-      </FormDialog>,
-    );
-  };
+        </>
+      ),
+      resource: path`/connectors/${name}`,
+      query: { tenant },
+      done: () => {
+        go("connectors");
+        return `Deleted connector ${name}`;
+      },
+    });
   return (
     <>
-      <button class="danger" onClick={() => remove().catch(toastFailure)}>
+      <button class="danger" onClick={remove}>
         Delete
       </button>
       {settings["errors.deadletterqueue.topic.name"] && (
@@ -265,20 +263,21 @@ function Positions({ connector: { name, tenant, paused } }: Props) {
   const resource = path`/connectors/${name}/positions`;
   const movable = paused && actsAs("operator");
   const reset = () =>
-    confirm(
-      "Reset positions",
-      <>
-        When{" "}
-        <b>
-          <Text value={name} />
-        </b>{" "}
-        is resumed, it carries everything again from the start.
-      </>,
-      async () => {
-        await change("DELETE", resource, undefined, { tenant });
-        return "Reset the positions";
-      },
-    );
+    confirmDeletion({
+      action: "Reset positions",
+      consequence: (
+        <>
+          When{" "}
+          <b>
+            <Text value={name} />
+          </b>{" "}
+          is resumed, it carries everything again from the start.
+        </>
+      ),
+      resource,
+      query: { tenant },
+      done: () => "Reset the positions",
+    });
   const move = (partition: string, present: string) =>
     openDialog(<MovePosition resource={resource} partition={partition} present={present} />);
   return (
@@ -324,12 +323,10 @@ function Positions({ connector: { name, tenant, paused } }: Props) {
 
 function MovePosition({ resource, partition, present }: { resource: string; partition: string; present: string }) {
   const [position, setPosition] = useState(present);
-  const save = async () => {
-    await change("PATCH", resource, { positions: { [partition]: position } });
-    return "Changed the position";
-  };
+  const { save, note, confirmation } = useGuardedSave(position, "Changed the position");
+  const submit = () => save("PATCH", resource, { positions: { [partition]: position } });
   return (
-    <FormDialog title="Change position" action="Save" onSubmit={save}>
+    <FormDialog title="Change position" action="Save" onSubmit={submit} confirmation={confirmation}>
       <Input
         label={partition}
         required
@@ -337,6 +334,7 @@ function MovePosition({ resource, partition, present }: { resource: string; part
         value={position}
         onChange={setPosition}
       />
+      {note}
     </FormDialog>
   );
 }

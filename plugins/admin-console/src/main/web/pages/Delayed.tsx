@@ -1,12 +1,12 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { change, path } from "../api/client";
+import { path } from "../api/client";
 import { actsAs } from "../api/session";
 import type { Schemas } from "../api/types";
 import { bytes, count, plural } from "../text/format";
-import { confirm } from "../ui/dialogs";
 import { Empty, Page } from "../ui/layout";
+import { confirmDeletion } from "../ui/LossNote";
 import { NameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
 import { Text, Time } from "../ui/Text";
@@ -40,20 +40,20 @@ export function Delayed() {
 
 export function DelayedOfTopic({ name }: { name: string }) {
   const cancel = (action: string, what: string, resource: string) =>
-    confirm(
+    confirmDeletion<{ cancelled: number }>({
       action,
-      <>
-        {what} will never reach the topic{" "}
-        <b>
-          <Text value={name} />
-        </b>
-        . This cannot be undone.
-      </>,
-      async () => {
-        const { cancelled } = await change<{ cancelled: number }>("DELETE", resource);
-        return `Discarded ${plural(cancelled, "delayed message")}`;
-      },
-    );
+      consequence: (
+        <>
+          {what} will never reach the topic{" "}
+          <b>
+            <Text value={name} />
+          </b>
+          . This cannot be undone.
+        </>
+      ),
+      resource,
+      done: ({ cancelled }) => `Discarded ${plural(cancelled, "delayed message")}`,
+    });
   const cancelAll = () => cancel("Discard all", "The messages that are delayed now", path`/delayed/${name}`);
   const cancelOne = ({ id }: Row) => cancel("Discard message", "This message", path`/delayed/${name}/${id}`);
   return (

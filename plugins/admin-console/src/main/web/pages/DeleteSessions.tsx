@@ -1,11 +1,11 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
-import { preview, type Previewed } from "../api/guard";
+import { preview } from "../api/guard";
 import { plural } from "../text/format";
 import { FormDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
+import { usePreview } from "../ui/LossNote";
 import { Text } from "../ui/Text";
 
 interface Sessions {
@@ -16,17 +16,15 @@ interface Sessions {
 /** Counts the matching sessions first, and offers the deletion only for the filter that was counted. */
 export function DeleteSessions() {
   const [values, field] = useForm({ pattern: "", user: "", hours: "", connected: "keep" });
-  const [counted, setCounted] = useState<Previewed<Sessions> & { of: string }>();
   const filter = {
     pattern: values.pattern || undefined,
     user: values.user || undefined,
     disconnectedSeconds: values.hours ? Number(values.hours) * 3600 : undefined,
     includeConnected: values.connected === "delete",
   };
-  const of = JSON.stringify(filter);
-  const previewed = counted?.of === of ? counted : undefined;
+  const [previewed, setPreviewed] = usePreview<Sessions>(filter);
   const shown = previewed?.shown;
-  const show = async () => setCounted({ ...(await preview<Sessions>("POST", "/sessions/delete", filter)), of });
+  const show = () => preview<Sessions>("POST", "/sessions/delete", filter).then(setPreviewed);
   const run = async () => `Deleted ${plural((await previewed!.confirm()).sessions, "session")}`;
   return (
     <FormDialog

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path } from "../api/client";
+import { path } from "../api/client";
 import { preview, type Previewed } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
@@ -10,9 +10,10 @@ import type { Rates } from "../api/types";
 import { go, href, route } from "../route";
 import { useStore } from "../store";
 import { count, plural } from "../text/format";
-import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
 import { Await, Card, Empty, Note, Page, Protocol, State, Tile } from "../ui/layout";
+import { confirmDeletion, LossNote, usePreview } from "../ui/LossNote";
 import { NameLink } from "../ui/Name";
 import { GROWTH_COLUMN, History, NoProgress, RATE_COLUMNS } from "../ui/rates";
 import { LocalList, RemoteList } from "../ui/tables";
@@ -116,21 +117,25 @@ export function Group({ name }: { name: string }) {
   const protocol = useStore(route).query.get("protocol");
   const loaded = useResource<Details>(path`/groups/${name}`, { protocol });
   const remove = () =>
-    confirm(
-      "Delete group",
-      <>
-        The group{" "}
-        <b>
-          <Text value={name} most={200} />
-        </b>{" "}
-        loses its committed offsets. Messages are not deleted.
-      </>,
-      async () => {
-        await change("DELETE", path`/groups/${name}`, undefined, { protocol: loaded.data!.protocol });
+    confirmDeletion({
+      action: "Delete group",
+      consequence: (
+        <>
+          The group{" "}
+          <b>
+            <Text value={name} most={200} />
+          </b>{" "}
+          loses its committed offsets. Messages are not deleted.
+        </>
+      ),
+      resource: path`/groups/${name}`,
+      query: { protocol: loaded.data!.protocol },
+      unit: "position",
+      done: () => {
         go("groups");
         return `Deleted group ${name}`;
       },
-    );
+    });
   const actions = loaded.data && actsAs("operator") && (
     <>
       <button class="danger" onClick={remove}>
@@ -216,18 +221,19 @@ export function Group({ name }: { name: string }) {
 function DeleteOffsets({ group }: { group: Details }) {
   const topics = [...new Set(group.positions.map((it) => it.topic))];
   const [{ topic }, field] = useForm({ topic: topics[0] });
-  const positions = group.positions.filter((it) => it.topic === topic);
-  const submit = async () => {
-    await change("POST", path`/groups/${group.name}/delete-offsets`, { topic }, { protocol: group.protocol });
-    return `Deleted the offsets in ${topic}`;
-  };
+  const [previewed, show] = usePreview(topic);
+  const resource = path`/groups/${group.name}/delete-offsets`;
+  const run = () => previewed!.confirm().then(() => `Deleted the offsets in ${topic}`);
   return (
-    <FormDialog title="Delete the offsets of a topic" action="Delete offsets" danger onSubmit={submit}>
+    <FormDialog
+      title="Delete the offsets of a topic"
+      action="Preview"
+      onSubmit={() => preview("POST", resource, { topic }, { protocol: group.protocol }).then(show)}
+      confirmation={previewed && { action: "Delete offsets", danger: true, run }}
+    >
+      <p>The group loses its offsets in the topic. Messages are not deleted.</p>
       <Select label="Topic" options={topics} {...field("topic")} />
-      <Note tone="warning">
-        The group loses its offsets in {plural(positions.length, "partition")}, with a lag of{" "}
-        {count(positions.reduce((sum, it) => sum + it.lag, 0))}. Messages are not deleted.
-      </Note>
+      {previewed && <LossNote loss={previewed.loss} unit="position" />}
     </FormDialog>
   );
 }

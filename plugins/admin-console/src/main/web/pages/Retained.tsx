@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path } from "../api/client";
+import { path } from "../api/client";
+import { preview } from "../api/guard";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { Schemas, Value } from "../api/types";
@@ -11,6 +12,7 @@ import { bytes, plural } from "../text/format";
 import { Dialog, FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
 import { Await, Empty, Facts, Page } from "../ui/layout";
+import { LossNote, usePreview } from "../ui/LossNote";
 import { RemoteList, Table } from "../ui/tables";
 import { Ago, Text, Time } from "../ui/Text";
 import { Payload, ValuePreview } from "./MessageTable";
@@ -116,12 +118,15 @@ function RetainedMessage({ topic }: { topic: string }) {
 
 function DeleteRetained({ initial }: { initial: string }) {
   const [filter, setFilter] = useState(initial);
-  const remove = async () => {
-    const { deleted } = await change<{ deleted: number }>("DELETE", "/retained", undefined, { filter });
-    return `Deleted ${plural(deleted, "retained message")}`;
-  };
+  const [previewed, show] = usePreview(filter);
+  const run = async () => `Deleted ${plural((await previewed!.confirm()).loss.count, "retained message")}`;
   return (
-    <FormDialog title="Delete retained messages" action="Delete" danger onSubmit={remove}>
+    <FormDialog
+      title="Delete retained messages"
+      action="Count"
+      onSubmit={() => preview("POST", "/retained/delete", {}, { filter }).then(show)}
+      confirmation={previewed?.loss.count ? { action: "Delete", danger: true, run } : undefined}
+    >
       <p>New subscribers no longer get the messages that match. This cannot be undone.</p>
       <Input
         label="Topic filter"
@@ -130,6 +135,8 @@ function DeleteRetained({ initial }: { initial: string }) {
         value={filter}
         onChange={setFilter}
       />
+      {previewed &&
+        (previewed.loss.count ? <LossNote loss={previewed.loss} /> : <p role="status">No message matches.</p>)}
     </FormDialog>
   );
 }

@@ -20,8 +20,9 @@ import { plural } from "../text/format";
 import { visible } from "../text/visible";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Checkbox, Input, type Pair, Pairs, Select, TextArea, useForm } from "../ui/fields";
-import { LossNote, useGuardedSave } from "../ui/LossNote";
+import { confirmLoss, LossNote, useGuardedSave } from "../ui/LossNote";
 import { Named } from "../ui/Name";
+import { toastFailure } from "../ui/toasts";
 import { encoded } from "./Publish";
 
 /** Returns the entered pairs and their fields. */
@@ -122,15 +123,16 @@ export function CreateExchange() {
   );
 }
 
-export function confirmExchangeDeletion({ name, type }: Schemas["Exchange"]) {
-  confirm(
-    "Delete exchange",
+export function confirmExchangeDeletion({ name }: Schemas["Exchange"]) {
+  const consequence = (
     <>
       The exchange <Named name={name} /> is deleted with all its bindings. Queues keep their messages, but its
       publishers get an error, and dead letters that are sent to it can be lost.
-      {type === "x-delayed-message" && " So can the messages that it still delays."}
-    </>,
-    () => remove("exchanges", { name }, `exchange ${name}`),
+    </>
+  );
+  previewRemoval("exchanges", { name }, `exchange ${name}`).then(
+    (it) => confirmLoss("Delete exchange", consequence, it.loss, it.confirm),
+    toastFailure,
   );
 }
 

@@ -1,14 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { change, path } from "../api/client";
+import { path } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { Will } from "../api/types";
 import { go, href } from "../route";
 import { count, duration } from "../text/format";
-import { confirm, openDialog } from "../ui/dialogs";
+import { openDialog } from "../ui/dialogs";
 import { Await, Badge, Card, Empty, Facts, Page } from "../ui/layout";
+import { confirmDeletion } from "../ui/LossNote";
 import { NameLink } from "../ui/Name";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Ago, Text, TextOr } from "../ui/Text";
@@ -111,21 +112,24 @@ function messageLink({ topic, partition, offset }: InFlight) {
 export function Session({ name }: { name: string }) {
   const loaded = useResource<Details>(path`/sessions/${name}`);
   const remove = () =>
-    confirm(
-      "Delete session",
-      <>
-        The client{" "}
-        <b>
-          <Text value={name} most={200} />
-        </b>{" "}
-        loses its subscriptions and the messages that wait for it. If it is connected, the connection is closed.
-      </>,
-      async () => {
-        await change("DELETE", path`/sessions/${name}`);
+    confirmDeletion({
+      action: "Delete session",
+      consequence: (
+        <>
+          The client{" "}
+          <b>
+            <Text value={name} most={200} />
+          </b>{" "}
+          loses its subscriptions and the messages that wait for it. If it is connected, the connection is closed.
+        </>
+      ),
+      resource: path`/sessions/${name}`,
+      unit: "session",
+      done: () => {
         go("sessions");
         return `Deleted the session of ${name}`;
       },
-    );
+    });
   return (
     <Page
       title={name}

@@ -5,9 +5,10 @@ import { change, get, path } from "../api/client";
 import { actsAs, confined, me, session } from "../api/session";
 import type { Schemas } from "../api/types";
 import { count } from "../text/format";
-import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input, useForm } from "../ui/fields";
 import { Badge, Page } from "../ui/layout";
+import { confirmDeletion } from "../ui/LossNote";
 import { NameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
 import { Text } from "../ui/Text";
@@ -28,20 +29,20 @@ export async function showTenant(name: string): Promise<string> {
 }
 
 const remove = (name: string) =>
-  confirm(
-    "Delete tenant",
-    <>
-      The tenant{" "}
-      <b>
-        <Text value={name} />
-      </b>{" "}
-      is deleted if it is empty.
-    </>,
-    async () => {
-      await change("DELETE", path`/tenants/${name}`);
-      return `Deleted tenant ${name}`;
-    },
-  );
+  confirmDeletion({
+    action: "Delete tenant",
+    consequence: (
+      <>
+        The tenant{" "}
+        <b>
+          <Text value={name} />
+        </b>{" "}
+        is deleted with its quotas and settings.
+      </>
+    ),
+    resource: path`/tenants/${name}`,
+    done: () => `Deleted tenant ${name}`,
+  });
 
 function actions({ name, isolated }: Row) {
   if (name === session.value?.tenant) return <Badge tone="good">shown</Badge>;

@@ -312,10 +312,12 @@ final class ConnectorCommands {
         @Parameters(paramLabel = "NAME")
         private String name = "";
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
-            broker.delete("/connectors/" + encoded(name));
-            out().println("connector '" + name + "' is removed");
+            guard.delete(this, broker, "/connectors/" + encoded(name), false);
+            guard.printOutcome(this, "connector '" + name + "' is removed");
         }
     }
 

@@ -33,22 +33,26 @@ final class ConnectorPositions extends BrokerCommand {
     @Option(names = "--reset", description = "Everything from the start.")
     private boolean reset;
 
+    @Mixin private GuardOptions guard = new GuardOptions();
+
     @Override
     void run(ControlClient broker) {
         if (reset && !set.isEmpty()) {
             throw CommandFailure.misused("--set and --reset cannot be used together");
+        } else if (guard.isUsed() && !reset && set.isEmpty()) {
+            throw CommandFailure.misused("--dry-run and --confirm need --set or --reset");
         }
         String path = "/connectors/" + encoded(name) + "/positions";
         JsonNode answer;
         if (reset) {
-            answer = broker.delete(path);
+            answer = guard.deleteSilently(broker, path, false);
         } else if (set.isEmpty()) {
             answer = broker.get(path);
         } else {
             ObjectNode body = ControlClient.MAPPER.createObjectNode();
             ObjectNode positions = body.putObject("positions");
             set.forEach(positions::put);
-            answer = broker.send("PATCH", path, body);
+            answer = broker.send("PATCH", path, guard.addTo(body));
         }
         if (output.printed(plainOut(), answer)) {
             return;
@@ -58,5 +62,6 @@ final class ConnectorPositions extends BrokerCommand {
             table.row(position.getKey(), position.getValue().asText());
         }
         table.print(out());
+        guard.report(this, answer);
     }
 }

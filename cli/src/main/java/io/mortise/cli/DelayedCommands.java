@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -85,13 +86,20 @@ final class DelayedCommands {
         @Option(names = "--all", description = "All delayed messages of the topic.")
         private boolean all;
 
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
+
         @Override
         void run(ControlClient broker) {
             if (all == (id != null)) {
                 throw CommandFailure.misused("give either the ID of a message or --all");
             }
-            JsonNode answer = broker.delete("/delayed/" + encoded(topic) + (all ? "" : "/" + id));
-            out().println("cancelled " + text(answer, "cancelled"));
+            JsonNode answer =
+                    guard.delete(
+                            this,
+                            broker,
+                            "/delayed/" + encoded(topic) + (all ? "" : "/" + id),
+                            false);
+            guard.printOutcome(this, "cancelled " + text(answer, "cancelled"));
         }
     }
 }

@@ -211,26 +211,22 @@ final class GroupCommands {
                 description = "The topic.")
         private String topic = "";
 
-        @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
-        private boolean dryRun;
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
 
         @Override
         void run(ControlClient broker) {
-            JsonNode body =
-                    ControlClient.MAPPER
-                            .createObjectNode()
-                            .put("topic", topic)
-                            .put("preview", dryRun);
-            JsonNode answer = broker.send("POST", path("/delete-offsets"), body);
+            ObjectNode body = ControlClient.MAPPER.createObjectNode().put("topic", topic);
+            JsonNode answer = broker.send("POST", path("/delete-offsets"), guard.addTo(body));
             out().println(
                             "the positions in %s partitions, with a lag of %s, %s"
                                     .formatted(
                                             text(answer, "partitions"),
                                             text(answer, "lag"),
-                                            dryRun
+                                            guard.isDryRun()
                                                     ? "would be deleted; nothing is changed"
                                                             + " (--dry-run)"
                                                     : "are deleted"));
+            guard.printBounds(this, answer);
         }
     }
 
@@ -238,10 +234,12 @@ final class GroupCommands {
             name = "delete",
             description = "Deletes a group that has no members, with its positions.")
     static final class Delete extends OfOneGroup {
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
+
         @Override
         void run(ControlClient broker) {
-            broker.delete(path(""));
-            out().println("group '" + Printable.line(name) + "' is deleted");
+            guard.delete(this, broker, path(""), false);
+            guard.printOutcome(this, "group '" + Printable.line(name) + "' is deleted");
         }
     }
 }

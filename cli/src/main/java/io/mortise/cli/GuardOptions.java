@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.manifest.client.AdminApi;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
@@ -27,6 +29,21 @@ final class GuardOptions {
             paramLabel = "BOUNDS",
             description = "Discards no more than the dry run showed that printed these bounds.")
     private @Nullable String bounds;
+
+    private final boolean notesLostMessages;
+
+    GuardOptions() {
+        this(true);
+    }
+
+    private GuardOptions(boolean notesLostMessages) {
+        this.notesLostMessages = notesLostMessages;
+    }
+
+    /** Returns the options of a command that itself prints what it has discarded. */
+    static GuardOptions quiet() {
+        return new GuardOptions(false);
+    }
 
     boolean isDryRun() {
         return dryRun;
@@ -66,13 +83,26 @@ final class GuardOptions {
         return addTo(request);
     }
 
-    /** Deletes a resource. A preview or confirmation needs a body, and so a route of its own. */
-    JsonNode delete(BrokerCommand command, ControlClient broker, String path, boolean force) {
+    /**
+     * Deletes a resource. A preview or confirmation needs a body, and so a route of its own.
+     *
+     * @param target a path, which may have a query
+     */
+    JsonNode delete(BrokerCommand command, ControlClient broker, String target, boolean force) {
+        return report(command, deleteSilently(broker, target, force));
+    }
+
+    /** Like {@link #delete}, but prints nothing. */
+    JsonNode deleteSilently(ControlClient broker, String target, boolean force) {
         if (!isUsed()) {
-            return report(command, broker.delete(path + (force ? "?force=true" : "")));
+            return request(
+                    broker,
+                    "DELETE",
+                    force ? AdminApi.withParameter(target, "force", "true") : target,
+                    null);
         }
-        ObjectNode request = addTo(ControlClient.MAPPER.createObjectNode(), force, false);
-        return send(command, broker, "POST", path + "/delete", request);
+        ObjectNode body = addTo(ControlClient.MAPPER.createObjectNode(), force, false);
+        return request(broker, "POST", target.replaceFirst("\\?|$", "/delete$0"), body);
     }
 
     /**
@@ -86,23 +116,29 @@ final class GuardOptions {
             String method,
             String path,
             ObjectNode request) {
-        JsonNode answer;
+        return report(command, request(broker, method, path, request));
+    }
+
+    private static JsonNode request(
+            ControlClient broker, String method, String path, @Nullable ObjectNode body) {
         try {
-            answer = broker.send(method, path, request);
+            return broker.send(method, path, body);
         } catch (CommandFailure refused) {
-            boolean ofGuard =
-                    request.has("bounds")
-                            || String.valueOf(refused.getMessage()).contains("preview");
+            String message = String.valueOf(refused.getMessage());
+            boolean ofGuard = (body != null && body.has("bounds")) || message.contains("preview");
             if (refused.status() != HttpURLConnection.HTTP_CONFLICT || !ofGuard) {
                 throw refused;
             }
             throw CommandFailure.refused(
-                    refused.getMessage() + ". See --dry-run, --confirm and --force");
+                    message
+                            + (message.contains("force")
+                                    ? ". See --dry-run, --confirm and --force"
+                                    : ". See --dry-run and --confirm"));
         }
-        return report(command, answer);
     }
 
-    private JsonNode report(BrokerCommand command, JsonNode answer) {
+    /** Prints what a request would discard or has discarded, and returns its answer. */
+    JsonNode report(BrokerCommand command, JsonNode answer) {
         JsonNode loss = answer.path("loss");
         long count = loss.path("count").asLong();
         String amount = (loss.path("atRisk").asLong() > 0 ? "up to " : "") + count;
@@ -111,10 +147,17 @@ final class GuardOptions {
             command.out()
                     .println(amount + " would be lost at once; nothing is changed (--dry-run)");
             printBounds(command, answer);
-        } else if (count > 0) {
+        } else if (count > 0 && notesLostMessages) {
             note(command, "messages lost: " + amount);
         }
         return answer;
+    }
+
+    /** Prints a command's outcome, unless it was a dry run. */
+    void printOutcome(BrokerCommand command, String outcome) {
+        if (!dryRun) {
+            command.out().println(outcome);
+        }
     }
 
     /** Tells how to confirm a dry run. Scripts that read the standard output do not see that. */

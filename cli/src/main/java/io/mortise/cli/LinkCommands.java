@@ -209,9 +209,7 @@ final class LinkCommands {
         void run(ControlClient broker) {
             link(broker, name);
             guard.delete(this, broker, path(""), force);
-            if (!guard.isDryRun()) {
-                out().println("link '" + name + "' is removed, and its topics are writable");
-            }
+            guard.printOutcome(this, "link '" + name + "' is removed, and its topics are writable");
         }
     }
 }

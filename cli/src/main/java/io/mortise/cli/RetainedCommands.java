@@ -84,13 +84,13 @@ final class RetainedCommands {
         @Parameters(paramLabel = "FILTER", description = "An MQTT topic, or a filter with + and #.")
         private String filter = "";
 
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
+
         @Override
         void run(ControlClient broker) {
-            out().println(
-                            "deleted "
-                                    + text(
-                                            broker.delete("/retained?filter=" + encoded(filter)),
-                                            "deleted"));
+            JsonNode answer =
+                    guard.delete(this, broker, "/retained?filter=" + encoded(filter), false);
+            guard.printOutcome(this, "deleted " + text(answer, "deleted"));
         }
     }
 }

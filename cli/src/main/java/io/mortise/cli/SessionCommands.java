@@ -127,10 +127,12 @@ final class SessionCommands {
         @Parameters(paramLabel = "CLIENT")
         private String id = "";
 
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
+
         @Override
         void run(ControlClient broker) {
-            broker.delete("/sessions/" + encoded(id));
-            out().println("session '" + Printable.line(id) + "' is deleted");
+            guard.delete(this, broker, "/sessions/" + encoded(id), false);
+            guard.printOutcome(this, "session '" + Printable.line(id) + "' is deleted");
         }
     }
 

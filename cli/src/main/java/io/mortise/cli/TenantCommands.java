@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -151,10 +152,17 @@ final class TenantCommands {
 
     @Command(name = "delete", description = "Deletes an empty tenant.")
     static final class Delete extends OfTenant {
+        @Option(
+                names = "--force",
+                description = "Even if it has retained messages, which are lost.")
+        private boolean force;
+
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
-            broker.delete(path());
-            out().println(title() + " is deleted");
+            guard.delete(this, broker, path(), force);
+            guard.printOutcome(this, title() + " is deleted");
         }
     }
 }

@@ -306,8 +306,7 @@ final class TopicCommands {
 
         @Option(
                 names = "--force",
-                description =
-                        "Even if queues or sessions have messages pending in it, which are lost.")
+                description = "Even if it has messages that are pending or unread, which are lost.")
         private boolean force;
 
         @Mixin private GuardOptions guard = new GuardOptions();
@@ -315,9 +314,7 @@ final class TopicCommands {
         @Override
         void run(ControlClient broker) {
             showWarning(guard.delete(this, broker, "/topics/" + encoded(name), force));
-            if (!guard.isDryRun()) {
-                out().println("topic '" + name + "' is deleted");
-            }
+            guard.printOutcome(this, "topic '" + name + "' is deleted");
         }
     }
 }

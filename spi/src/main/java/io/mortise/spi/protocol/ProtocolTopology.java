@@ -9,6 +9,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.security.Principal;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Collections;
@@ -70,6 +71,17 @@ public interface ProtocolTopology {
             Actor actor, String queue, boolean ifUnused, Supplier<CompletionStage<Long>> deletion) {
         throw new RefusedException(
                 Reason.UNSUPPORTED, "the queue's plugin cannot guard a deletion: upgrade it");
+    }
+
+    /**
+     * Returns the topic that stores the messages of one exchange only, or null if the exchange has
+     * none. Its delayed messages reach no queue once the exchange is deleted. By default, it
+     * refuses with {@code UNSUPPORTED}.
+     */
+    default @Nullable String topicOfExchange(TenantId tenant, String exchange) {
+        throw new RefusedException(
+                Reason.UNSUPPORTED,
+                "the plugin cannot preview the deletion of an exchange: upgrade it");
     }
 
     /**

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -216,6 +219,124 @@ class GuardTest {
         assertThat(column(api.get("/sessions").path("sessions"), "clientId"))
                 .containsExactly("pump-later", "pump-online");
         returned.disconnect();
+    }
+
+    @Test
+    void unreadRecordsOfAGroupPreventTheDeletionOfTheirTopic() {
+        createTopic("unread", 3);
+        api.post("/groups/billing/create", "{'topic': 'unread', 'to': 'offset', 'offset': 1}");
+
+        assertThat(api.command(1, "topic", "delete", "unread"))
+                .contains("group 'billing' (2 unread)", "--force");
+        assertThat(api.command(0, "topic", "delete", "unread", "--dry-run"))
+                .contains("group 'billing' (2 unread)");
+        String path = "/topics/unread/delete";
+        api.refused(409, "POST", path, confirmation("POST", path, "'ifUnneeded': true, "));
+
+        api.post("/groups/billing/reset", "{'to': 'latest'}");
+        api.command(0, "topic", "delete", "unread");
+    }
+
+    @Test
+    void kafkaDeletesATopicWithUnreadRecords() throws Exception {
+        createTopic("abandoned", 1);
+        api.post("/groups/away/create", "{'topic': 'abandoned', 'to': 'earliest'}");
+
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", "127.0.0.1:" + api.broker().port("kafka"));
+        try (Admin admin = Admin.create(config)) {
+            admin.deleteTopics(List.of("abandoned")).all().get();
+        }
+
+        api.refused(404, "GET", "/topics/abandoned", "");
+    }
+
+    @Test
+    void groupIsDeletedOnlyAtThePositionsOfThePreview() {
+        createTopic("read", 3);
+        api.post("/groups/moving/create", "{'topic': 'read', 'to': 'earliest'}");
+        String offsets = "/groups/moving/delete-offsets";
+        String lateOffsets = confirmation("POST", offsets, "'topic': 'read', ");
+        String late = api.command(0, "group", "delete", "moving", "--dry-run");
+        api.post("/groups/moving/reset", "{'to': 'offset', 'offset': 1}");
+
+        assertThat(late).contains("with a lag of 3");
+        api.refused(409, "POST", offsets, lateOffsets);
+        api.command(1, "group", "delete", "moving", "--confirm", bounds(late));
+
+        String current =
+                api.command(0, "group", "delete", "moving", "--protocol", "kafka", "--dry-run");
+        append("read");
+        api.command(
+                0,
+                "group",
+                "delete",
+                "moving",
+                "--protocol",
+                "kafka",
+                "--confirm",
+                bounds(current));
+        api.refused(404, "GET", "/groups/moving", "");
+    }
+
+    @Test
+    void confirmationSparesANewSessionOfTheSameClient() {
+        String path = "/sessions/valve/delete";
+        openSession("valve");
+        String confirmed = confirmation("POST", path, "");
+        assertThat(api.post(path, confirmed).at("/loss/count").asInt()).isOne();
+
+        Mqtt5BlockingClient returned = openSession("valve");
+        api.refused(409, "POST", path, confirmed);
+
+        assertThat(api.get("/sessions/valve").path("connected").asBoolean()).isTrue();
+        returned.disconnect();
+        api.command(0, "session", "delete", "valve");
+    }
+
+    @Test
+    void retainedMessagesThatArriveAfterThePreviewStay() {
+        List.of("plant/old", "plant/replaced").forEach(GuardTest::retain);
+        String shown = api.command(0, "retained", "delete", "plant/#", "--dry-run");
+        List.of("plant/replaced", "plant/new").forEach(GuardTest::retain);
+
+        assertThat(shown).contains("'plant/old'", "2 would be lost");
+        assertThat(api.command(0, "retained", "delete", "plant/#", "--confirm", bounds(shown)))
+                .contains("deleted 1");
+        assertThat(column(api.get("/retained").path("retained"), "topic"))
+                .containsExactlyInAnyOrder("plant/new", "plant/replaced");
+    }
+
+    @Test
+    void messagesThatAreDelayedAfterThePreviewStay() throws Exception {
+        channel.exchangeDeclare(
+                "timer", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        declare("timed", Map.of());
+        channel.queueBind("timed", "timer", "");
+        delay();
+        String path = "/delayed/amq.exchange.timer/delete";
+        String exchanges = "/topology/exchanges/delete";
+        String cancellation = confirmation("POST", path, "");
+        String deletion = confirmation("POST", exchanges, "'name': 'timer', ");
+        delay();
+
+        assertThat(api.refused(409, "POST", exchanges, deletion))
+                .contains("exchange 'timer' has 2 delayed messages");
+        assertThat(api.post(path, cancellation).path("cancelled").asInt()).isOne();
+        assertThat(api.post(path, cancellation).path("cancelled").asInt()).isZero();
+        deletion = confirmation("POST", exchanges, "'name': 'timer', ");
+        assertThat(api.post(exchanges, deletion).at("/loss/count").asInt()).isOne();
+    }
+
+    private static void retain(String topic) {
+        api.post("/messages", "{'topic': '" + topic + "', 'value': 'x', 'retain': true}");
+    }
+
+    private static void delay() throws Exception {
+        var later =
+                new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 3_600_000)).build();
+        channel.basicPublish("timer", "", later, new byte[1]);
+        channel.waitForConfirmsOrDie();
     }
 
     /** Previews a request whose members end with a comma, and returns its confirmation. */

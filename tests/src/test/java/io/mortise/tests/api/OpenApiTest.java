@@ -151,7 +151,13 @@ class OpenApiTest {
         String declared = operation.path("x-discards").asText();
         assertThat(declared).as("x-discards of %s", id).isIn("never", "guarded", "unguarded");
         if (declared.equals("guarded")) {
-            assertThat(members(document, operation.path("requestBody")))
+            String previewId = operation.path("x-preview").asText(id);
+            JsonNode preview =
+                    document.findParents("operationId").stream()
+                            .filter(it -> it.path("operationId").asText().equals(previewId))
+                            .findFirst()
+                            .orElseThrow();
+            assertThat(members(document, preview.path("requestBody")))
                     .as("the request of %s", id)
                     .contains("preview", "bounds");
             assertThat(members(document, operation.at("/responses/200")))
@@ -278,12 +284,15 @@ class OpenApiTest {
                 "/transactions",
                 "/retained",
                 "/retained/a%2Fb");
+        api.post("/retained/delete?filter=a/b", "{'preview': true}");
         api.call(200, "DELETE", "/retained?filter=a/b", "");
         api.post("/topics", "{'name': 'later', 'configs': {'delivery.delay.ms': '1h'}}");
         api.post("/messages", "{'topic': 'later', 'value': 'x'}");
         api.get("/delayed");
         String id = api.get("/delayed/later").at("/messages/0/id").asText();
+        api.post("/delayed/later/" + id + "/delete", "{'preview': true}");
         api.call(200, "DELETE", "/delayed/later/" + id, "");
+        api.post("/delayed/later/delete", "{'preview': true}");
         api.call(200, "DELETE", "/delayed/later", "");
     }
 
@@ -295,6 +304,7 @@ class OpenApiTest {
         getAll(client + "/history");
         getAll(client, "/sessions", "/sessions/pump");
         api.call(200, "DELETE", client, "");
+        api.post("/sessions/pump/delete", "{'preview': true}");
         api.call(200, "DELETE", "/sessions/pump", "");
         api.post("/sessions/delete", "{'prefix': 'pump', 'dryRun': true}");
         api.call(200, "PUT", "/bans/client/pump", "{'reason': 'leaks', 'seconds': 60}");
@@ -318,6 +328,7 @@ class OpenApiTest {
         api.post("/groups/readers/reset", "{'to': 'latest'}");
         api.post("/groups/later/create", "{'to': 'latest', 'topic': 'a'}");
         api.post("/groups/later/delete-offsets", "{'topic': 'a'}");
+        api.post("/groups/readers/delete", "{'preview': true}");
         api.call(200, "DELETE", "/groups/readers", "");
         getAll("/attention", "/sessions?sort=backlog");
     }
@@ -418,6 +429,7 @@ class OpenApiTest {
         api.await("/connectors/c", it -> it.at("/status/state").asText().equals("PAUSED"));
         api.call(200, "PATCH", "/connectors/c/positions", "{'positions': {'a-0': '0'}}");
         getAll("/connectors", "/connectors/c/positions");
+        api.post("/connectors/c/positions/delete", "{'preview': true}");
         api.call(200, "DELETE", "/connectors/c/positions", "");
         api.post("/connectors/c/resume", "");
         api.post("/connectors/c/replay", "");
@@ -497,6 +509,7 @@ class OpenApiTest {
         api.call(200, "PATCH", "/tenants/acme", "{\"quotas\": {\"stored.bytes\": \"1GB\"}}");
         api.post("/tenants/validate", "[{'name': 'acme', 'quotas': {'connections': 1, 'a': 1}}]");
         getAll("/tenants", "/tenants/acme", "/tenants/default");
+        api.post("/tenants/acme/delete", "{'preview': true}");
         api.call(200, "DELETE", "/tenants/acme", "");
         getAll("/cluster", "/health", "/statistics?seconds=60", "/storage", "/openapi.json");
         api.post("/storage/segment/check", "");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 
 import io.mortise.spi.TenantId;
@@ -49,7 +50,8 @@ class SinkAsReaderTest {
             api.await(
                     "/topics/orders/consumers", it -> it.at("/consumers/0/backlog").asInt(-1) == 0);
             api.post("/connectors/export/pause", "");
-            publish(api, 5);
+            publish(api, 3);
+            skipsOnlyWhatThePreviewShowed(api);
 
             assertThat(api.command(0, "topic", "consumers", "orders"))
                     .containsPattern("connector +export +- +0 +5\n");
@@ -61,6 +63,26 @@ class SinkAsReaderTest {
                                     .asText())
                     .contains("connector 'export' (5 pending)");
         }
+    }
+
+    private static void skipsOnlyWhatThePreviewShowed(LiveApi api) {
+        String path = "/connectors/export/positions";
+        String latest = "{'positions': {'orders-0': 'latest'}, ";
+        JsonNode shown = api.call(200, "PATCH", path, latest + "'preview': true}");
+        String reset =
+                "{'bounds': "
+                        + api.post(path + "/delete", "{'preview': true}").at("/loss/bounds")
+                        + "}";
+        String confirmation = latest + "'bounds': " + shown.at("/loss/bounds") + "}";
+        publish(api, 5);
+
+        JsonNode moved = api.call(200, "PATCH", path, confirmation);
+
+        assertThat(shown.at("/loss/count").asInt()).isEqualTo(3);
+        assertThat(moved.at("/loss/count").asInt()).isEqualTo(3);
+        assertThat(moved.at("/positions/orders-0").asText()).isEqualTo("5");
+        api.refused(409, "PATCH", path, confirmation);
+        api.refused(409, "POST", path + "/delete", reset);
     }
 
     @Test

@@ -242,7 +242,7 @@ final class HeldMessagesTest {
         assertThatThrownBy(() -> holdMany(other, 1, 0))
                 .hasMessageContainingAll("has 15", "heldMessages.maxPerTenant");
 
-        assertThat(await(held.directory().cancelAll(topic()))).isEqualTo(10);
+        assertThat(await(held.directory().cancelAll(topic(), Long.MAX_VALUE))).isEqualTo(10);
         holdMany(other, 5, HeldMessage.UNDECIDED);
     }
 
@@ -299,7 +299,7 @@ final class HeldMessagesTest {
         assertThat(await(directory.cancel(topic(), undecided))).isFalse();
         assertThat(await(directory.cancel(topic(), third))).isTrue();
         holdMany(topic(), 10_000, start);
-        assertThat(await(directory.cancelAll(topic()))).isEqualTo(10_002);
+        assertThat(await(directory.cancelAll(topic(), Long.MAX_VALUE))).isEqualTo(10_002);
         crash();
         run(6_000);
         assertThat(numbers()).isEmpty();

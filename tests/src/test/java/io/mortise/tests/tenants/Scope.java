@@ -24,7 +24,9 @@ enum Scope {
                     GET,POST /topics; GET,PATCH,DELETE /topics/{name}; GET /topics/{name}/consumers
                     GET /topics/{name}/history; GET /topics/{name}/flow; GET /queues/{name}/history
                     GET /groups/{name}/history; GET /clients/{id}/history; GET,POST /topics/{name}/move
-                    POST /topics/{name}/delete
+                    POST /topics/{name}/delete; POST /retained/delete; POST /delayed/{name}/delete
+                    POST /delayed/{name}/{id}/delete; POST /sessions/{name}/delete
+                    POST /groups/{name}/delete
                     GET /transactions; GET /configs; GET,POST /messages; GET,DELETE /retained
                     GET /retained/{name}; GET /delayed; GET,DELETE /delayed/{name}
                     DELETE /delayed/{name}/{id}; GET /clients; GET,DELETE /clients/{id}; GET /sessions
@@ -51,6 +53,7 @@ enum Scope {
                     POST /connectors/{name}/sync; POST /connectors/{name}/source-access
                     GET,POST /connectors/{name}/verification; POST /connectors/{name}/promote
                     POST /connectors/{name}/revert; POST /connectors/{name}/delete
+                    POST /connectors/{name}/positions/delete; POST /tenants/{name}/delete
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}
                     POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback

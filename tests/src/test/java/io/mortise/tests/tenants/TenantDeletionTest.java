@@ -89,7 +89,10 @@ class TenantDeletionTest extends TenantFixture {
         command(0, "user role boss@farm none --tenant farm");
         command(0, "user delete boss@farm --tenant farm");
 
-        command(0, "tenant delete farm");
+        assertThat(command(1, "tenant delete farm"))
+                .contains("retained messages: 'config/", "--force");
+        assertThat(command(0, "tenant delete farm --dry-run")).contains("nothing is changed");
+        command(0, "tenant delete farm --force");
         tenant("farm");
 
         try (Device device = boss.mqtt(broker, "gate")) {

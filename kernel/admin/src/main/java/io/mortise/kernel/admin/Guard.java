@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +35,23 @@ import java.util.stream.Stream;
  */
 public record Guard(boolean isPreview, @Nullable List<String> bounds, boolean isForced) {
     private static final Pattern MARK = Pattern.compile("([0-9a-f-]{36}):([0-9]{1,18})");
+
+    /** Handles a deletion, or its preview. */
+    @FunctionalInterface
+    public interface Deletion {
+        /** Returns the {@linkplain #answer answer}. */
+        Object run(AdminCall call, Guard guard);
+    }
+
+    /**
+     * Adds the two routes of a deletion: {@code DELETE PATH}, and {@code POST PATH/delete}, whose
+     * body can preview or confirm it.
+     */
+    public static void addDeletion(
+            AdminRouter router, String path, Right right, Deletion deletion) {
+        router.route("DELETE", path, right, call -> deletion.run(call, ofQuery(call)));
+        router.route("POST", path + "/delete", right, call -> deletion.run(call, ofBody(call)));
+    }
 
     /** Returns the members of a guarded route's body: its own, and those of the guard. */
     public static String[] members(String... own) {
@@ -86,17 +104,47 @@ public record Guard(boolean isPreview, @Nullable List<String> bounds, boolean is
         if (bounds == null) {
             return;
         }
-        Map<String, Long> accepted = new HashMap<>();
-        for (String bound : bounds) {
-            Matcher mark = parse(MARK, bound);
-            accepted.put(mark.group(1), Long.valueOf(mark.group(2)));
-        }
+        Map<String, Long> accepted = extents(bounds);
         for (String bound : loss.bounds()) {
             Matcher mark = parse(MARK, bound);
             if (Long.parseLong(mark.group(2)) > accepted.getOrDefault(mark.group(1), -1L)) {
                 throw bounds.isEmpty() ? unconfirmed(loss) : outdated(describe(loss));
             }
         }
+    }
+
+    /**
+     * Returns the extent that the request accepts for each subject of a {@linkplain Loss#mark
+     * mark}. It is -1 for a subject that the preview did not show, and unlimited unless the request
+     * is a confirmation.
+     */
+    public ToLongFunction<String> limits() {
+        if (bounds == null) {
+            return _ -> Long.MAX_VALUE;
+        }
+        Map<String, Long> accepted = extents(bounds);
+        return subject -> accepted.getOrDefault(Loss.digest(subject), -1L);
+    }
+
+    private static Map<String, Long> extents(List<String> marks) {
+        Map<String, Long> extents = new HashMap<>();
+        for (String bound : marks) {
+            Matcher mark = parse(MARK, bound);
+            extents.put(mark.group(1), Long.valueOf(mark.group(2)));
+        }
+        return extents;
+    }
+
+    /**
+     * Answers a request that is all or nothing. Unless it is a preview, {@linkplain #admit admits}
+     * the loss and runs the action.
+     */
+    public Object perform(Object own, Loss loss, Runnable action) {
+        if (!isPreview) {
+            admit(loss);
+            action.run();
+        }
+        return answer(own, loss);
     }
 
     /**

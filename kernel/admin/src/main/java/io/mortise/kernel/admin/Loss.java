@@ -10,7 +10,7 @@ import java.util.UUID;
 /**
  * What a request would discard, or has discarded.
  *
- * @param count the number of messages, or of sessions, that are discarded at once
+ * @param count the number of messages, sessions or positions that are discarded at once
  * @param atRisk the number of stored messages to which a lower retention or limit would apply
  * @param findings describe the loss to the user
  * @param bounds identify the loss; see {@link Guard}. They contain neither commas nor spaces
@@ -37,7 +37,18 @@ public record Loss(long count, long atRisk, List<String> findings, List<String> 
      * @param extent must rise whenever the subject has more to lose
      */
     public static String mark(String subject, long extent) {
-        return UUID.nameUUIDFromBytes(subject.getBytes(UTF_8)) + ":" + extent;
+        return digest(subject) + ":" + extent;
+    }
+
+    static String digest(String subject) {
+        return UUID.nameUUIDFromBytes(subject.getBytes(UTF_8)).toString();
+    }
+
+    /** Returns a loss with one finding and one {@link #mark}, or none if the count is 0. */
+    public static Loss marked(long count, String finding, String subject, long extent) {
+        return count == 0
+                ? NONE
+                : new Loss(count, 0, List.of(finding), List.of(mark(subject, extent)));
     }
 
     /**

@@ -39,9 +39,14 @@ public final class RequestAudit {
     private static final String DELETE_SESSIONS = "/api/v1/sessions/delete";
     private static final Pattern GUARDED =
             Pattern.compile(
-                    "POST /api/v1/(groups/[^/]+/reset|queues/[^/]+/(replay|move|discard|purge)"
-                        + "|(topics|topology|connectors)/[^/]+/delete|sessions/delete|connectors/[^/]+/promote)|PATCH"
-                        + " /api/v1/topics/[^/]+|PUT /api/v1/topology/[^/]+");
+                    String.join(
+                            "|",
+                            "POST /api/v1/groups/[^/]+/(reset|delete-offsets)",
+                            "POST /api/v1/queues/[^/]+/(replay|move|discard|purge)",
+                            "POST /api/v1/connectors/[^/]+/promote",
+                            "POST /api/v1/.+/delete",
+                            "PATCH /api/v1/(topics/[^/]+|connectors/[^/]+/positions)",
+                            "PUT /api/v1/topology/[^/]+"));
     private static final Pattern TOPOLOGY_CHECK =
             Pattern.compile("/api/v1/topology/[^/]+/validate");
     private static final Pattern PUBLISH = Pattern.compile("/api/v1/exchanges/[^/]+/publish");

@@ -11,6 +11,7 @@ import io.mortise.kernel.session.SessionFilter;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ProtocolExchanges;
@@ -76,6 +77,11 @@ public final class TenantContents {
                         .filter(it -> it.tenant().equals(tenant))
                         .count());
         return counts;
+    }
+
+    /** Returns the messages that {@link #removeRemainingState} would discard. Blocks. */
+    Loss remainingMessages(TenantId tenant) {
+        return new RetainedSelection(retained, tenant, new AddressFilter("#"), _ -> true).preview();
     }
 
     /**

@@ -85,7 +85,7 @@ public final class TenantRoutes {
         router.route("POST", "/tenants/validate", Right.toDescribeTenant(), routes::validate);
         router.route("PUT", "/tenants/{name}", alter, routes::put);
         router.route("PATCH", "/tenants/{name}", alter, routes::patch);
-        router.route("DELETE", "/tenants/{name}", alter, routes::delete);
+        Guard.addDeletion(router, "/tenants/{name}", alter, routes::delete);
     }
 
     private Object list(AdminCall call) {
@@ -263,14 +263,23 @@ public final class TenantRoutes {
         return limits;
     }
 
-    private @Nullable Object delete(AdminCall call) {
-        TenantId id = named(call);
+    private Object delete(AdminCall call, Guard guard) {
+        call.query("force");
+        TenantId id = id(call.variable("name"));
         if (id.equals(TenantId.DEFAULT)) {
             throw AdminCall.invalid("the tenant 'default' cannot be deleted");
         }
         requireEmpty(id, contents.count(metadata.image(), id));
         boolean virtualHost = declared().contains(id);
-        if (tenants.isIsolated(id) && !virtualHost) {
+        boolean isolated = tenants.isIsolated(id);
+        Loss loss = isolated && !virtualHost ? contents.remainingMessages(id) : Loss.NONE;
+        if (guard.isPreview() && !isolated) {
+            throw notDeletable(id, virtualHost);
+        } else if (guard.isPreview()) {
+            return guard.answer(Map.of(), loss);
+        }
+        guard.admitSideEffect(loss);
+        if (isolated && !virtualHost) {
             // Removed first, so that the deletion can be repeated after a failure.
             tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
             contents.removeRemainingState(id);
@@ -290,9 +299,13 @@ public final class TenantRoutes {
                 contents.deleteSessions(id);
                 tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
             }
-            return null;
+            return guard.answer(Map.of(), loss);
         }
-        throw virtualHost
+        throw notDeletable(id, virtualHost);
+    }
+
+    private static RefusedException notDeletable(TenantId id, boolean virtualHost) {
+        return virtualHost
                 ? AdminCall.invalid(
                         "tenant '%s' is a virtual host; delete it with RabbitMQ's management API"
                                 .formatted(id))

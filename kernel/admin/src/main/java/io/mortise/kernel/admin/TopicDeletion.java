@@ -9,12 +9,22 @@ import io.mortise.spi.broker.Topic;
 import java.util.List;
 import java.util.Map;
 
-/** One request to delete a topic, or to preview that. Blocks. */
-record TopicDeletion(BrokerTopics topics, TopicDependents dependents, Topic topic, Guard guard) {
+/**
+ * One request to delete a topic, or to preview that. Blocks.
+ *
+ * @param ifUnneeded true if a confirmation gives up only the messages that no reader needs. The
+ *     preview then ignores the readers, because they may be deleted before the topic is
+ */
+record TopicDeletion(
+        BrokerTopics topics,
+        TopicDependents dependents,
+        Topic topic,
+        Guard guard,
+        boolean ifUnneeded) {
     /** Returns the answer. */
     Object run() {
         if (guard.isPreview()) {
-            return guard.answer(Map.of(), loss(dependents.names(topic)));
+            return guard.answer(Map.of(), loss(ifUnneeded ? "" : dependents.names(topic)));
         } else if (guard.isForced() && !guard.isConfirmation()) {
             return delete(dependents.namesOrAny(topic));
         }
@@ -26,7 +36,8 @@ record TopicDeletion(BrokerTopics topics, TopicDependents dependents, Topic topi
 
     /** Refuses the deletion, or returns the names of the dependents that the request gives up. */
     private String admit() {
-        if (!guard.isConfirmation()) {
+        if (ifUnneeded || !guard.isConfirmation()) {
+            guard.admit(loss(""));
             dependents.requireNoneOfAnyKind(topic);
             return "";
         }

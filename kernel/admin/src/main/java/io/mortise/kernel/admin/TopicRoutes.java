@@ -75,9 +75,9 @@ public final class TopicRoutes {
                 "POST", "/topics/validate", Right.CHECKED_BY_HANDLER, new TopicValidation(topics));
         router.route("GET", one, describe, call -> routes.details(call, routes.topic(call)));
         router.route("PATCH", one, describe, routes::alter);
-        router.route("DELETE", one, delete, call -> routes.delete(call, Guard.ofQuery(call)));
         router.route(
-                "POST", one + "/delete", delete, call -> routes.delete(call, Guard.ofBody(call)));
+                "DELETE", one, delete, call -> routes.delete(call, Guard.ofQuery(call), false));
+        router.route("POST", one + "/delete", delete, routes::deleteGuarded);
         router.route(
                 "GET",
                 "/configs",
@@ -167,8 +167,16 @@ public final class TopicRoutes {
         }
     }
 
-    private Object delete(AdminCall call, Guard guard) {
-        return new TopicDeletion(topics, dependents, clients(topic(call)), guard).run();
+    private Object deleteGuarded(AdminCall call) {
+        AdminCall.Body body = call.optionalBody(Guard.members("force", "ifUnneeded"));
+        if (body.flag("force") && body.flag("ifUnneeded")) {
+            throw AdminCall.invalid("give either 'force' or 'ifUnneeded'");
+        }
+        return delete(call, Guard.of(body), body.flag("ifUnneeded"));
+    }
+
+    private Object delete(AdminCall call, Guard guard, boolean ifUnneeded) {
+        return new TopicDeletion(topics, dependents, clients(topic(call)), guard, ifUnneeded).run();
     }
 
     private BrokerTopic topic(AdminCall call) {

@@ -7,7 +7,7 @@ openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused. Each changing operation states in x-discards whether it can discard messages, sessions or positions (never), has a preview and a confirmation for that (guarded), or takes the request as the confirmation (unguarded).
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused. Each changing operation states in x-discards whether it can discard messages, sessions or positions (never), has a preview and a confirmation for that (guarded), or takes the request as the confirmation (unguarded). A guarded DELETE names the operation that previews it in x-preview.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
@@ -140,13 +140,14 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTopic
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteTopicWithPreview
       tags: [topics]
       summary: Delete a topic and its messages
-      description: Refused with 409 while queues or persistent sessions have messages pending in it. Needs `delete` on the topic.
+      description: Refused with 409 while queues, persistent sessions, consumer groups or connectors have messages pending in it. Needs `delete` on the topic.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete the topic even if queues or sessions lose messages}
+        - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete the topic even if its readers lose messages}
       responses:
         '200': {$ref: '#/components/responses/TopicDeletion'}
         default: {$ref: '#/components/responses/Refused'}
@@ -166,7 +167,8 @@ paths:
             schema:
               type: object
               properties:
-                force: {type: boolean, description: Delete the topic even if queues or sessions lose messages}
+                force: {type: boolean, description: Delete the topic even if its readers lose messages}
+                ifUnneeded: {type: boolean, description: 'Refuse even a confirmation while messages are pending. The preview then names no readers'}
                 preview: {$ref: '#/components/schemas/Preview'}
                 bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
@@ -187,7 +189,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: moveTopic
-      x-discards: unguarded
+      x-discards: never
       tags: [topics]
       summary: Move a topic with its existing records to a storage engine
       description: Sets `storage.engine`, and returns while the nodes copy. The request may be repeated. Needs `alter_configs` on the topic, and for an internal topic also `alter` on the cluster resource `broker`.
@@ -380,7 +382,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTrace
-      x-discards: unguarded
+      x-discards: never
       tags: [clients]
       summary: Stop a trace and discard its packets
       description: Needs `delete` on the cluster resource `clients`.
@@ -474,7 +476,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: uninstallPlugin
-      x-discards: unguarded
+      x-discards: never
       tags: [plugins]
       summary: Uninstall a plugin
       description: Needs `delete` on the plugin.
@@ -1161,12 +1163,30 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteTenant
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteTenantWithPreview
       tags: [broker]
       summary: Delete an empty tenant
-      description: Needs `alter` on the cluster resource `broker` in the tenant `default`. Fails with 409 if the tenant has contents.
+      description: Needs `alter` on the cluster resource `broker` in the tenant `default`. Fails with 409 if the tenant has contents, or retained messages.
+      parameters:
+        - {name: force, in: query, schema: {type: boolean}, description: Delete the tenant with its retained messages}
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/Deletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /tenants/{name}/delete:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string, pattern: '^[a-zA-Z0-9._-]{1,64}$'}}
+    post:
+      operationId: deleteTenantWithPreview
+      x-discards: guarded
+      tags: [broker]
+      summary: Preview or confirm the deletion of a tenant
+      description: Like `DELETE /tenants/{name}`.
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /health:
@@ -1357,6 +1377,9 @@ components:
     Refused:
       description: '400 invalid request, 401 authentication required, 403 not authorized, 404 not found, 409 already exists or in use, 413 too large, 500 operator action required, 503 temporarily unavailable (retry)'
       content: {application/json: {schema: {$ref: '#/components/schemas/Refusal'}}}
+    Deletion:
+      description: Deleted, unless the request is a preview
+      content: {application/json: {schema: {type: object, properties: {loss: {$ref: '#/components/schemas/Loss'}}}}}
     TopicDeletion:
       description: Deleted, unless the request is a preview
       content:
@@ -1364,7 +1387,7 @@ components:
           schema:
             type: object
             properties:
-              warning: {type: string, description: 'The queues, sessions and connectors that lost messages'}
+              warning: {type: string, description: 'The queues, sessions, groups and connectors that lost messages'}
               loss: {$ref: '#/components/schemas/Loss'}
     TopicDetails: {description: The topic, content: {application/json: {schema: {$ref: '#/components/schemas/TopicDetails'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
@@ -1374,12 +1397,19 @@ components:
       type: array
       items: {type: string}
       description: The `loss.bounds` of a preview. The request discards nothing beyond them, or is refused with 409. An empty list accepts no loss
+    DeletionRequest:
+      type: object
+      properties:
+        force: {type: boolean, description: 'Like the query parameter of the `DELETE`, if that has one'}
+        preview: {$ref: '#/components/schemas/Preview'}
+        bounds: {$ref: '#/components/schemas/Bounds'}
+      additionalProperties: false
     Loss:
       type: object
       description: What the request has discarded or, in a preview, would discard
       required: [count, atRisk, findings]
       properties:
-        count: {type: integer, format: int64, description: 'The messages or sessions that are discarded at once. For a lower retention or limit, an upper estimate'}
+        count: {type: integer, format: int64, description: 'The messages, sessions or positions that are discarded at once. For a lower retention or limit, an upper estimate'}
         atRisk: {type: integer, format: int64, description: The stored messages to which a lower retention or limit applies}
         findings: {type: array, items: {type: string}, description: Describe the loss}
         bounds: {type: array, items: {type: string}, description: Only in a preview. They confirm it}

@@ -47,6 +47,13 @@ public final class HeldDirectory {
      */
     public record Summary(Topic topic, long delayed, long undecided, long nextDueMillis) {}
 
+    /**
+     * The delayed messages of one topic at one time.
+     *
+     * @param endId greater than their ids, and not greater than that of any later message
+     */
+    public record Extent(long count, long endId) {}
+
     /** A position in the list of a topic's delayed messages. */
     public record Position(long dueMillis, long id) {}
 
@@ -92,6 +99,17 @@ public final class HeldDirectory {
         return held.ifAny(
                 new Summary(topic, 0, 0, NOT_DUE),
                 holding -> completedFuture(summary(holding.index(), topic)));
+    }
+
+    /** Returns the extent of a topic's delayed messages. */
+    public CompletionStage<Extent> extent(Topic topic) {
+        return held.ifAny(
+                new Extent(0, 0),
+                holding ->
+                        completedFuture(
+                                new Extent(
+                                        summary(holding.index(), topic).delayed(),
+                                        holding.nextId())));
     }
 
     private static Summary summary(HeldIndex index, Topic topic) {
@@ -172,10 +190,13 @@ public final class HeldDirectory {
      * Cancels the delayed messages that a topic has now. Messages that become due before they are
      * reached are still appended. After a failure, some of the messages may have been cancelled.
      *
+     * @param endId messages with this or a greater id stay
      * @return the number of cancelled messages, once the cancellation is durable
      */
-    public CompletionStage<Long> cancelAll(Topic topic) {
-        return held.ifAny(0L, holding -> Purge.run(holding, topic.id(), Entry::delayed));
+    public CompletionStage<Long> cancelAll(Topic topic, long endId) {
+        return held.ifAny(
+                0L,
+                holding -> Purge.run(holding, topic.id(), it -> it.delayed() && it.id() < endId));
     }
 
     private static @Nullable Entry delayed(HeldMessageStore holding, Topic topic, long id) {

@@ -89,7 +89,7 @@ final class FilteredDeletion {
 
     private CompletionStage<Boolean> delete(String key) {
         return filter.includeConnected()
-                ? registry.delete(key).thenApply(_ -> true)
+                ? registry.delete(key, it -> it == null || condition.test(it))
                 : registry.deleteIfDisconnected(key, this::matches);
     }
 

@@ -294,11 +294,14 @@ final class OfflineSessions {
         }
     }
 
-    /** Deletes a session before it expires, as soon as its current owner has released it. */
-    CompletionStage<Void> delete(String key) {
-        Deletion deletion = new Deletion(key, _ -> true);
+    /**
+     * Deletes a session before it expires, if it meets a condition once its current owner has
+     * released it. Completes with true if the session was deleted.
+     */
+    CompletionStage<Boolean> delete(String key, Predicate<@Nullable StoredSession> condition) {
+        Deletion deletion = new Deletion(key, condition);
         slots.claim(key, deletion);
-        return deletion.done.thenAccept(_ -> {});
+        return deletion.done;
     }
 
     /**

@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Lists, reads and deletes retained messages for the administration API. The methods may block. */
 public final class RetainedDirectory {
@@ -45,6 +48,20 @@ public final class RetainedDirectory {
      * @param timestampMillis the publish time in epoch milliseconds
      */
     public record Retained(Message message, long timestampMillis) {}
+
+    /**
+     * Identifies a retained message.
+     *
+     * @param partition identifies the partition to which the message was published
+     */
+    public record Place(String address, String partition, long offset) {
+        private Place(RetainedMessage message) {
+            this(
+                    message.address(),
+                    message.partition().topic().uuid() + "-" + message.partition().index(),
+                    message.offset());
+        }
+    }
 
     /**
      * Returns addresses that have a retained message, ordered by their levels.
@@ -101,24 +118,36 @@ public final class RetainedDirectory {
                         retained.atMillis());
     }
 
+    /** Visits the retained messages that match a filter. */
+    public void each(TenantId tenant, AddressFilter filter, Consumer<Place> visitor) {
+        pages(tenant, filter).flatMap(List::stream).map(Place::new).forEach(visitor);
+    }
+
+    private Stream<List<RetainedMessage>> pages(TenantId tenant, AddressFilter filter) {
+        return Stream.iterate(
+                        Optional.of(store.administered(tenant, filter, null)),
+                        Optional::isPresent,
+                        page ->
+                                page.map(RetainedIndex.Page::next)
+                                        .map(it -> store.administered(tenant, filter, it)))
+                .map(it -> it.orElseThrow().messages());
+    }
+
     /**
      * Deletes the retained messages that match a filter, and returns their number once the
      * deletions are durable. Subscribers are not notified, and the topics keep their records.
      *
-     * @param allowed selects the addresses to delete
+     * @param selected selects the messages to delete. A message that replaces one of them stays
      * @throws RefusedException if a deletion cannot be stored; earlier deletions remain in effect
      */
-    public long delete(TenantId tenant, AddressFilter filter, Predicate<String> allowed) {
+    public long delete(TenantId tenant, AddressFilter filter, Predicate<Place> selected) {
         long deleted = 0;
-        String from = null;
-        do {
-            RetainedIndex.Page page = store.administered(tenant, filter, from);
+        for (var pages = pages(tenant, filter).iterator(); pages.hasNext(); ) {
             List<RetainedMessage> messages =
-                    page.messages().stream().filter(it -> allowed.test(it.address())).toList();
+                    pages.next().stream().filter(it -> selected.test(new Place(it))).toList();
             delete(messages);
             deleted += messages.size();
-            from = page.next();
-        } while (from != null);
+        }
         return deleted;
     }
 

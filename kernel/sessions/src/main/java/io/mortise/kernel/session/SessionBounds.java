@@ -16,7 +16,15 @@ public record SessionBounds(long timeMillis, Set<Long> incarnations) {
         return coversByTime(stored) || incarnations.contains(stored.incarnation);
     }
 
-    boolean coversByTime(StoredSession stored) {
+    /** Extends the bounds to a session, and returns true. */
+    boolean include(StoredSession stored) {
+        if (!coversByTime(stored)) {
+            incarnations.add(stored.incarnation);
+        }
+        return true;
+    }
+
+    private boolean coversByTime(StoredSession stored) {
         return stored.disconnectedAtMillis != StoredSession.CONNECTED
                 && stored.disconnectedAtMillis < timeMillis;
     }

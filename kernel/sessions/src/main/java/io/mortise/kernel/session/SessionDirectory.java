@@ -320,7 +320,24 @@ public final class SessionDirectory {
      *     if the deletion fails
      */
     public void delete(TenantId tenant, String clientId) {
-        registry.delete(StateLog.key(tenant, clientId)).toCompletableFuture().join();
+        registry.delete(StateLog.key(tenant, clientId), _ -> true).toCompletableFuture().join();
+    }
+
+    /** Returns the bounds that identify a session as it is now. */
+    public SessionBounds boundsOf(TenantId tenant, String clientId) {
+        var bounds = new SessionBounds(clock.wallMillis(), ConcurrentHashMap.newKeySet());
+        boolean _ =
+                log.with(StateLog.key(tenant, clientId), it -> it != null && bounds.include(it));
+        return bounds;
+    }
+
+    /** Like {@link #delete}, but returns false instead if the bounds do not cover the session. */
+    public boolean deleteWithin(TenantId tenant, String clientId, SessionBounds bounds) {
+        String key = StateLog.key(tenant, clientId);
+        Predicate<@Nullable StoredSession> covered = it -> it != null && bounds.covers(it);
+        // The first test spares the connection of a session that stays.
+        return log.with(key, covered::test)
+                && registry.delete(key, covered).toCompletableFuture().join();
     }
 
     /**
@@ -330,14 +347,7 @@ public final class SessionDirectory {
     public SessionBounds eachMatching(
             TenantId tenant, SessionFilter filter, Consumer<String> visitor) {
         var bounds = new SessionBounds(clock.wallMillis(), ConcurrentHashMap.newKeySet());
-        Predicate<StoredSession> include =
-                stored -> {
-                    if (!bounds.coversByTime(stored)) {
-                        bounds.incarnations().add(stored.incarnation);
-                    }
-                    return true;
-                };
-        new FilteredDeletion(registry, tenant, filter, bounds.timeMillis(), include)
+        new FilteredDeletion(registry, tenant, filter, bounds.timeMillis(), bounds::include)
                 .eachMatch(key -> visitor.accept(StateLog.id(key)));
         return bounds;
     }

@@ -585,7 +585,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     /** See {@link SessionDirectory#delete}. */
-    CompletionStage<Void> delete(String key) {
+    CompletionStage<Boolean> delete(String key, Predicate<@Nullable StoredSession> condition) {
         if (!usable(key) || !borrowers.knowsAllHolders()) {
             return CompletableFuture.failedFuture(new RefusedException(NOT_READY));
         }
@@ -593,7 +593,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             connection.end(
                     new Refusal(Reason.UNKNOWN_RESOURCE, "an operator has deleted the session"));
         }
-        return offline.delete(key);
+        return offline.delete(key, condition);
     }
 
     /** See {@link OfflineSessions#deleteIfIdle}. */

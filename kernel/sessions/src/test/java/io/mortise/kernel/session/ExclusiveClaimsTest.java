@@ -63,7 +63,7 @@ class ExclusiveClaimsTest {
         owner(600).close(End.NORMAL);
         world.run(20_000);
         assertThat(isFree()).isFalse();
-        var _ = world.registry.delete(StateLog.key(TenantId.DEFAULT, "owner"));
+        var _ = world.registry.delete(StateLog.key(TenantId.DEFAULT, "owner"), _ -> true);
         assertThat(isFree()).isTrue();
     }
 

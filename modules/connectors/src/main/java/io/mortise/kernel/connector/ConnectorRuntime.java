@@ -547,6 +547,16 @@ public final class ConnectorRuntime implements AutoCloseable {
                 });
     }
 
+    /**
+     * Runs an action during which nothing else changes a paused connector's positions. Its last
+     * call may be {@link #moveTo} or {@link #reset}. Blocks.
+     *
+     * @throws RefusedException if the connector is not paused
+     */
+    public void withFixedPositions(String name, Runnable action) {
+        whilePaused(name, _ -> action.run());
+    }
+
     private void whilePaused(String name, Consumer<TaskGroup> change) {
         running.whileIdle(
                 name,

@@ -7,7 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.JsonBytes;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.TopicRoutes;
@@ -28,6 +30,7 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,8 +57,8 @@ final class DelayedRoutes {
                 "/delayed/{name}",
                 Right.to(Operation.READ, ResourceType.TOPIC),
                 routes::messages);
-        router.route("DELETE", "/delayed/{name}", delete, routes::cancelAll);
-        router.route("DELETE", "/delayed/{name}/{id}", delete, routes::cancel);
+        Guard.addDeletion(router, "/delayed/{name}", delete, routes::cancelAll);
+        Guard.addDeletion(router, "/delayed/{name}/{id}", delete, routes::cancel);
     }
 
     private Object summaries(AdminCall call) {
@@ -145,21 +148,51 @@ final class DelayedRoutes {
         return (TopicNames.keyIsAddress(topic) ? "" : topic + "/") + new String(key, UTF_8);
     }
 
-    private Object cancelAll(AdminCall call) {
-        call.query();
-        Topic topic = TopicRoutes.topic(topics, call);
-        return Map.of("cancelled", held.cancelAll(topic).toCompletableFuture().join());
+    /** Returns the loss of all delayed messages of a topic. Blocks. */
+    static Loss lossOfAll(HeldDirectory held, Topic topic, String noun) {
+        HeldDirectory.Extent all = held.extent(topic).toCompletableFuture().join();
+        String finding = "%s has %d delayed messages".formatted(noun, all.count());
+        return Loss.marked(all.count(), finding, subject(topic), all.endId());
     }
 
-    private Object cancel(AdminCall call) {
+    private static String subject(Topic topic) {
+        return "delayed " + topic.id();
+    }
+
+    private Object cancelAll(AdminCall call, Guard guard) {
+        call.query();
+        Topic topic = TopicRoutes.topic(topics, call);
+        long endId = guard.limits().applyAsLong(subject(topic));
+        Loss loss =
+                guard.isPreview()
+                        ? lossOfAll(held, topic, "topic '" + topic.name() + "'")
+                        : Loss.of(
+                                held.cancelAll(topic, endId).toCompletableFuture().join(),
+                                List.of());
+        return guard.answer(Map.of("cancelled", loss.count()), loss);
+    }
+
+    private Object cancel(AdminCall call, Guard guard) {
         Topic topic = TopicRoutes.topic(topics, call);
         long id = number("id", call.variable("id"));
-        if (!held.cancel(topic, id).toCompletableFuture().join()) {
-            throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE,
-                    "topic '%s' has no delayed message %d. It may have become due"
-                            .formatted(topic.name(), id));
+        if (guard.isPreview() && held.read(topic, id).toCompletableFuture().join() == null) {
+            throw absent(topic, id);
         }
-        return Map.of("cancelled", 1);
+        String message = "delayed message %d of topic '%s'".formatted(id, topic.name());
+        return guard.perform(
+                Map.of("cancelled", 1),
+                Loss.marked(1, message, message, 0),
+                () -> {
+                    if (!held.cancel(topic, id).toCompletableFuture().join()) {
+                        throw absent(topic, id);
+                    }
+                });
+    }
+
+    private static RefusedException absent(Topic topic, long id) {
+        return new RefusedException(
+                Reason.UNKNOWN_RESOURCE,
+                "topic '%s' has no delayed message %d. It may have become due"
+                        .formatted(topic.name(), id));
     }
 }

@@ -4,7 +4,9 @@ package io.mortise.kernel.operations;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.ListOrder;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
@@ -39,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,8 +56,8 @@ final class GroupRoutes {
     private final Load load;
     private final StuckGroups stuck;
 
-    /** Held from the check of a reset's bounds to its commit, so that no other reset intervenes. */
-    private final Lock resetLock = new ReentrantLock();
+    /** Held from the check of a change's bounds to its commit, so that no other one intervenes. */
+    private final Lock changeLock = new ReentrantLock();
 
     private GroupRoutes(RunningProtocols protocols, Topics topics, Load load, StuckGroups stuck) {
         this.load = load;
@@ -98,8 +101,8 @@ final class GroupRoutes {
                 "/groups/{name}/delete-offsets",
                 Right.to(Operation.DELETE, ResourceType.GROUP),
                 routes::deleteOffsets);
-        router.route(
-                "DELETE",
+        Guard.addDeletion(
+                router,
                 "/groups/{name}",
                 Right.to(Operation.DELETE, ResourceType.GROUP),
                 routes::delete);
@@ -236,11 +239,15 @@ final class GroupRoutes {
 
     private Object reset(AdminCall call) {
         GroupReset reset = GroupReset.of(call, topics);
-        resetLock.lock();
+        return exclusively(() -> reset(call, reset));
+    }
+
+    private Object exclusively(Supplier<Object> change) {
+        changeLock.lock();
         try {
-            return reset(call, reset);
+            return change.get();
         } finally {
-            resetLock.unlock();
+            changeLock.unlock();
         }
     }
 
@@ -288,9 +295,14 @@ final class GroupRoutes {
 
     private Object deleteOffsets(AdminCall call) {
         call.query("protocol");
-        AdminCall.Body body = call.body("topic", "preview");
+        AdminCall.Body body = call.body(Guard.members("topic"));
         String topic = body.text("topic");
         call.require(Operation.READ, ResourceType.TOPIC, topic);
+        Guard guard = Guard.of(body);
+        return exclusively(() -> deleteOffsets(call, topic, guard));
+    }
+
+    private Object deleteOffsets(AdminCall call, String topic, Guard guard) {
         Found found = existing(call);
         List<Position> positions =
                 found.group().positions().stream().filter(it -> it.topic().equals(topic)).toList();
@@ -300,29 +312,60 @@ final class GroupRoutes {
                     "group '%s' has no offsets in topic '%s'"
                             .formatted(found.group().name(), topic));
         }
-        long lag =
-                positions.stream()
-                        .mapToLong(
-                                it ->
-                                        TopicFigures.lag(
-                                                it, TopicFigures.end(topics, call.tenant(), it)))
-                        .sum();
-        if (!body.flag("preview")) {
-            found.changes()
-                    .deletePositions(call.tenant(), found.group().name(), topic)
-                    .toCompletableFuture()
-                    .join();
-        }
-        return Map.of("partitions", positions.size(), "lag", lag);
+        return guard.perform(
+                Map.of("partitions", positions.size(), "lag", lag(call, positions)),
+                lossOf(call, found, positions),
+                () ->
+                        found.changes()
+                                .deletePositions(call.tenant(), found.group().name(), topic)
+                                .toCompletableFuture()
+                                .join());
     }
 
-    private @Nullable Object delete(AdminCall call) {
-        Found found = existing(call);
-        found.changes()
-                .deleteGroup(call.tenant(), found.group().name())
-                .toCompletableFuture()
-                .join();
-        return null;
+    private Object delete(AdminCall call, Guard guard) {
+        return exclusively(
+                () -> {
+                    Found found = existing(call);
+                    return guard.perform(
+                            Map.of(),
+                            lossOf(call, found, found.group().positions()),
+                            () ->
+                                    found.changes()
+                                            .deleteGroup(call.tenant(), found.group().name())
+                                            .toCompletableFuture()
+                                            .join());
+                });
+    }
+
+    /**
+     * Returns the loss of positions. Its bound is their offsets and not their lag, because the
+     * records stay, and the lag of an abandoned group grows all the time.
+     */
+    private Loss lossOf(AdminCall call, Found found, List<Position> positions) {
+        String name = found.group().name();
+        List<Position> visible =
+                positions.stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE, ResourceType.TOPIC, it.topic()))
+                        .toList();
+        String finding =
+                "group '%s' has positions in %d partitions, with a lag of %d"
+                        .formatted(name, visible.size(), lag(call, visible));
+        String subject =
+                found.protocol()
+                        + " "
+                        + name
+                        + " "
+                        + positions.stream().map(Position::toString).sorted().toList();
+        return new Loss(visible.size(), 0, List.of(finding), List.of(Loss.mark(subject, 0)));
+    }
+
+    private long lag(AdminCall call, List<Position> positions) {
+        return positions.stream()
+                .mapToLong(it -> TopicFigures.lag(it, TopicFigures.end(topics, call.tenant(), it)))
+                .sum();
     }
 
     private Object row(AdminCall call, String protocol, Group group, boolean whole) {

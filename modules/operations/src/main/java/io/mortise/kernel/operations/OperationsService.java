@@ -105,7 +105,9 @@ public final class OperationsService implements LoadService {
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);
         TopologyRoutes.add(
-                admin, protocols, new QueueLosses(topics, node.queues(), protocols, clock));
+                admin,
+                protocols,
+                new QueueLosses(topics, node.queues(), node.held().directory(), protocols, clock));
         ClientRoutes.add(admin, core.listeners(), sessions.directory(), measured.clients());
         SessionRoutes.add(admin, sessions.directory(), node.queues());
         GroupRoutes.add(admin, protocols, topics, measured, watching.groups());

@@ -9,6 +9,7 @@ import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.TopicLosses;
+import io.mortise.kernel.held.HeldDirectory;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueContents;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -32,9 +33,24 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Guards the deletion of queues, and finds what a changed policy would discard. Blocks. */
+/**
+ * Guards the deletion of queues and exchanges, and finds what a changed policy would discard.
+ * Blocks.
+ */
 record QueueLosses(
-        BrokerTopics topics, QueueRegistry queues, RunningProtocols protocols, Clock clock) {
+        BrokerTopics topics,
+        QueueRegistry queues,
+        HeldDirectory held,
+        RunningProtocols protocols,
+        Clock clock) {
+    /** Returns the messages that an exchange still delays. */
+    Loss ofExchange(ProtocolTopology topology, TenantId tenant, String name) {
+        String topicName = topology.topicOfExchange(tenant, name);
+        Topic topic = topicName == null ? null : topics.find(tenant, topicName);
+        return topic == null
+                ? Loss.NONE
+                : DelayedRoutes.lossOfAll(held, topic, "exchange '" + name + "'");
+    }
 
     /** Deletes a queue or previews that, and returns the answer. */
     Object delete(

@@ -5,7 +5,10 @@ package io.mortise.kernel.operations;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.JsonBytes;
+import io.mortise.kernel.admin.Loss;
+import io.mortise.kernel.admin.RetainedSelection;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.session.RetainedDirectory;
 import io.mortise.kernel.session.RetainedDirectory.Retained;
@@ -42,7 +45,7 @@ final class RetainedRoutes {
     static void add(AdminRouter router, RetainedDirectory retained) {
         var routes = new RetainedRoutes(retained);
         router.route("GET", "/retained", Right.CHECKED_BY_HANDLER, routes::list);
-        router.route("DELETE", "/retained", Right.CHECKED_BY_HANDLER, routes::delete);
+        Guard.addDeletion(router, "/retained", Right.CHECKED_BY_HANDLER, routes::delete);
         router.route(
                 "GET",
                 "/retained/{name}",
@@ -91,13 +94,16 @@ final class RetainedRoutes {
         return row;
     }
 
-    private Object delete(AdminCall call) {
+    private Object delete(AdminCall call, Guard guard) {
         AddressFilter filter = filter(call.query("filter").text("filter"));
         if (filter.text().indexOf('+') < 0 && filter.text().indexOf('#') < 0) {
             call.require(Operation.WRITE, ResourceType.TOPIC, filter.text());
         }
-        return Map.of(
-                "deleted", retained.delete(call.tenant(), filter, allowed(call, Operation.WRITE)));
+        var selection =
+                new RetainedSelection(
+                        retained, call.tenant(), filter, allowed(call, Operation.WRITE));
+        Loss loss = guard.isPreview() ? selection.preview() : selection.delete(guard);
+        return guard.answer(Map.of("deleted", loss.count()), loss);
     }
 
     private static Predicate<String> allowed(AdminCall call, Operation operation) {

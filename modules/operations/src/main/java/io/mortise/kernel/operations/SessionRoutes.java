@@ -63,7 +63,7 @@ final class SessionRoutes {
         var routes = new SessionRoutes(sessions, queues);
         router.route("GET", "/sessions", Right.toDescribeTenant(), routes::list);
         router.route("GET", "/sessions/{name}", Right.toDescribeTenant(), routes::details);
-        router.route("DELETE", "/sessions/{name}", Right.toEndClients(), routes::delete);
+        Guard.addDeletion(router, "/sessions/{name}", Right.toEndClients(), routes::delete);
         router.route("POST", "/sessions/delete", Right.CHECKED_BY_HANDLER, routes::deleteMatching);
     }
 
@@ -144,9 +144,24 @@ final class SessionRoutes {
         return row;
     }
 
-    private @Nullable Object delete(AdminCall call) {
-        sessions.delete(call.tenant(), existing(call).clientId());
-        return null;
+    private Object delete(AdminCall call, Guard guard) {
+        String id = call.variable("name");
+        SessionBounds current = sessions.boundsOf(call.tenant(), id);
+        SessionState state = existing(call);
+        List<String> bounds = guard.bounds();
+        if (bounds != null && !sessions.deleteWithin(call.tenant(), id, parse(bounds))) {
+            throw Guard.outdated("the client has connected since, or has a new session");
+        } else if (bounds == null && !guard.isPreview()) {
+            sessions.delete(call.tenant(), id);
+        }
+        String finding =
+                "session '%s' has %s%d messages waiting and %d in flight"
+                        .formatted(
+                                id,
+                                state.behindIsExact() ? "" : "at least ",
+                                state.behind(),
+                                state.inFlight());
+        return guard.answer(Map.of(), new Loss(1, 0, List.of(finding), texts(current)));
     }
 
     private Object deleteMatching(AdminCall call) {

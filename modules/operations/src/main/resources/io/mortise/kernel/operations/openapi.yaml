@@ -186,7 +186,8 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteRetained
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteRetainedWithPreview
       tags: [messages]
       summary: Delete the retained messages that match a filter
       description: Deletes the messages whose MQTT topic the caller may write to. Subscribers are not notified.
@@ -194,15 +195,23 @@ paths:
         - {$ref: '#/components/parameters/tenant'}
         - {name: filter, in: query, required: true, schema: {type: string}, description: 'An MQTT topic, or a filter with + and #'}
       responses:
-        '200':
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [deleted]
-                properties:
-                  deleted: {type: integer, format: int64}
+        '200': {$ref: '#/components/responses/RetainedDeletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /retained/delete:
+    post:
+      operationId: deleteRetainedWithPreview
+      x-discards: guarded
+      tags: [messages]
+      summary: Preview or confirm the deletion of retained messages
+      description: Like `DELETE /retained`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: filter, in: query, required: true, schema: {type: string}, description: 'An MQTT topic, or a filter with + and #'}
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/RetainedDeletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /retained/{name}:
@@ -283,44 +292,62 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: cancelDelayedMessages
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: cancelDelayedMessagesWithPreview
       tags: [messages]
       summary: Discard all delayed messages of a topic
       description: Needs `delete` on the topic.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
       responses:
-        '200':
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [cancelled]
-                properties:
-                  cancelled: {type: integer, format: int64}
+        '200': {$ref: '#/components/responses/Cancellation'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /delayed/{name}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: cancelDelayedMessagesWithPreview
+      x-discards: guarded
+      tags: [messages]
+      summary: Preview or confirm the cancellation of a topic's delayed messages
+      description: Like `DELETE /delayed/{name}`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/Cancellation'}
         default: {$ref: '#/components/responses/Refused'}
 
   /delayed/{name}/{id}:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/id'}]
     delete:
       operationId: cancelDelayedMessage
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: cancelDelayedMessageWithPreview
       tags: [messages]
       summary: Discard one delayed message
       description: Needs `delete` on the topic.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
       responses:
-        '200':
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [cancelled]
-                properties:
-                  cancelled: {type: integer, format: int64}
+        '200': {$ref: '#/components/responses/Cancellation'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /delayed/{name}/{id}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/id'}]
+    post:
+      operationId: cancelDelayedMessageWithPreview
+      x-discards: guarded
+      tags: [messages]
+      summary: Preview or confirm the cancellation of one delayed message
+      description: Like `DELETE /delayed/{name}/{id}`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/Cancellation'}
         default: {$ref: '#/components/responses/Refused'}
 
   /clients:
@@ -382,7 +409,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: closeClient
-      x-discards: unguarded
+      x-discards: never
       tags: [clients]
       summary: Close a connection
       description: 'Has the same effect as a connection failure: the will is published, the session is kept, and unacknowledged messages are requeued. Needs `delete` on the cluster resource `clients`.'
@@ -509,13 +536,29 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteSession
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteSessionWithPreview
       tags: [clients]
       summary: Delete a session
       description: Disconnects the session's client and publishes a pending will. Needs `delete` on the cluster resource `clients`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/Deletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /sessions/{name}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: deleteSessionWithPreview
+      x-discards: guarded
+      tags: [clients]
+      summary: Preview or confirm the deletion of a session
+      description: Like `DELETE /sessions/{name}`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /attention:
@@ -624,13 +667,29 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteGroup
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteGroupWithPreview
       tags: [groups]
       summary: Delete a consumer group
       description: Refused with 409 while the group has members. Needs `delete` on the group.
       parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/Deletion'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups/{name}/delete:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: deleteGroupWithPreview
+      x-discards: guarded
+      tags: [groups]
+      summary: Preview or confirm the deletion of a consumer group
+      description: Like `DELETE /groups/{name}`.
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
+      responses:
+        '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /groups/{name}/history:
@@ -676,7 +735,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:
       operationId: deleteGroupOffsets
-      x-discards: unguarded
+      x-discards: guarded
       tags: [groups]
       summary: Delete a consumer group's offsets in one topic
       description: Refused with 409 while the group reads the topic, or for RocketMQ while it has members. Needs `delete` on the group and `read` on the topic.
@@ -688,7 +747,7 @@ paths:
             schema:
               type: object
               required: [topic]
-              properties: {topic: {type: string}, preview: {type: boolean, description: Report the result without deleting}}
+              properties: {topic: {type: string}, preview: {$ref: '#/components/schemas/Preview'}, bounds: {$ref: '#/components/schemas/Bounds'}}
               additionalProperties: false
       responses:
         '200':
@@ -698,7 +757,7 @@ paths:
               schema:
                 type: object
                 required: [partitions, lag]
-                properties: {partitions: {type: integer}, lag: {type: integer, format: int64, description: The records that the group has not read in them}}
+                properties: {partitions: {type: integer}, lag: {type: integer, format: int64, description: The records that the group has not read in them}, loss: {$ref: '#/components/schemas/Loss'}}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues:
@@ -1251,6 +1310,26 @@ components:
     valueBytes: {name: valueBytes, in: query, schema: {type: integer, minimum: 0}, description: Longer values are truncated to this number of bytes}
     topologyKind: {name: kind, in: path, required: true, schema: {type: string, enum: [exchanges, queues, bindings, policies, operatorPolicies]}}
   responses:
+    RetainedDeletion:
+      description: Done, unless the request is a preview
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [deleted]
+            properties:
+              deleted: {type: integer, format: int64}
+              loss: {$ref: '#/components/schemas/Loss'}
+    Cancellation:
+      description: Done, unless the request is a preview
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [cancelled]
+            properties:
+              cancelled: {type: integer, format: int64}
+              loss: {$ref: '#/components/schemas/Loss'}
     TopologyChange:
       description: Done
       content:
@@ -1572,7 +1651,7 @@ components:
         definition: {$ref: '#/components/schemas/TypedValues'}
         plannedExchanges: {$ref: '#/components/schemas/PlannedEnds'}
         plannedQueues: {$ref: '#/components/schemas/PlannedEnds'}
-        force: {type: boolean, description: 'Only to store or delete a policy, or to delete a queue, like `preview` and `bounds`. Accepts any loss'}
+        force: {type: boolean, description: 'Only to store or delete a policy, or to delete a queue or exchange, like `preview` and `bounds`. Accepts any loss'}
         preview: {$ref: '#/components/schemas/Preview'}
         bounds: {$ref: '#/components/schemas/Bounds'}
     PlannedEnds:

@@ -260,6 +260,11 @@ final class AmqpServer
     }
 
     @Override
+    public @Nullable String topicOfExchange(TenantId tenant, String exchange) {
+        return topology.topicOfExchange(tenant, exchange);
+    }
+
+    @Override
     public List<Tightening> tightenings(
             Actor actor, TopologyObject.PolicyObject policy, boolean deleted) {
         return topology.tightenings(actor, policy, deleted);

@@ -28,6 +28,7 @@ import io.mortise.kernel.node.ClusterPeers;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Operation;
@@ -49,6 +50,7 @@ final class ConnectorRoutes {
     private static final int DEFAULT_TRIAL_RECORDS = 5;
 
     private final ConnectorRuntime connectors;
+    private final Topics topics;
     private final LinkControl links;
     private final AuthorWatch authors;
     private final @Nullable ClusterPeers cluster;
@@ -56,11 +58,13 @@ final class ConnectorRoutes {
 
     private ConnectorRoutes(
             ConnectorRuntime connectors,
+            Topics topics,
             LinkControl links,
             AuthorWatch authors,
             @Nullable ClusterPeers cluster) {
         this.cluster = cluster;
         this.connectors = connectors;
+        this.topics = topics;
         this.links = links;
         this.authors = authors;
     }
@@ -73,10 +77,11 @@ final class ConnectorRoutes {
     static void add(
             AdminRouter router,
             ConnectorRuntime connectors,
+            Topics topics,
             LinkControl links,
             AuthorWatch authors,
             @Nullable ClusterPeers cluster) {
-        ConnectorRoutes routes = new ConnectorRoutes(connectors, links, authors, cluster);
+        ConnectorRoutes routes = new ConnectorRoutes(connectors, topics, links, authors, cluster);
         router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "POST",
@@ -142,7 +147,16 @@ final class ConnectorRoutes {
         routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
         routes.altering(router, "POST", one + "/try", routes::tryExisting);
         routes.altering(router, "PATCH", positions, routes.limited(routes::move));
-        routes.altering(router, "DELETE", positions, routes.limited(routes::reset));
+        routes.altering(
+                router,
+                "DELETE",
+                positions,
+                routes.limited(call -> routes.change(call, Guard.ofQuery(call)).reset()));
+        routes.altering(
+                router,
+                "POST",
+                positions + "/delete",
+                routes.limited(call -> routes.change(call, Guard.ofBody(call)).reset()));
     }
 
     /** Adds a route that changes or runs the connector named in the path. */
@@ -365,7 +379,12 @@ final class ConnectorRoutes {
         ConnectorDefinition connector = existing(call.variable("name"));
         var deletion = new LinkGuard(guard);
         if (guard.isPreview() || guard.isConfirmation()) {
-            deletion.admit(links.lossByDeletion(connector));
+            LinkLoss ofLink = links.lossByDeletion(connector);
+            List<String> findings = new ArrayList<>(ofLink.findings());
+            findings.add(
+                    "connector '%s' of %s loses its positions"
+                            .formatted(connector.name(), connector.plugin()));
+            deletion.admit(new LinkLoss(ofLink.lags(), findings));
         } else if (guard.isForced()) {
             deletion.admit(lossIfKnown(connector));
         } else {
@@ -417,15 +436,12 @@ final class ConnectorRoutes {
     }
 
     private Object move(AdminCall call) {
-        String name = call.variable("name");
-        connectors.moveTo(name, call.body("positions").map("positions"));
-        return positions(name);
+        AdminCall.Body body = call.body(Guard.members("positions"));
+        return change(call, Guard.of(body)).move(body.map("positions"));
     }
 
-    private Object reset(AdminCall call) {
-        String name = call.variable("name");
-        connectors.reset(name);
-        return positions(name);
+    private PositionChange change(AdminCall call, Guard guard) {
+        return new PositionChange(connectors, topics, existing(call.variable("name")), guard);
     }
 
     private Object sync(AdminCall call) {

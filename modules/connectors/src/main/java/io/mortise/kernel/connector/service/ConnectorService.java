@@ -142,7 +142,8 @@ public final class ConnectorService implements NodeService {
                                         environment.scheduler()),
                                 AuthorWatch::close);
         connectors.admitBy(authors::admit);
-        ConnectorRoutes.add(node.admin(), connectors, linkControl, authors, node.cluster());
+        ConnectorRoutes.add(
+                node.admin(), connectors, node.topics(), linkControl, authors, node.cluster());
         ConnectorPluginRoutes.add(node.admin(), connectors.catalog());
         PoolRoutes.add(node.admin(), pool);
         FormatRoutes.add(node.admin(), services.formats(), environment.random());

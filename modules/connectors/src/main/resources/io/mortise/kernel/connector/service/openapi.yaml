@@ -116,7 +116,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: alterConnector
-      x-discards: unguarded
+      x-discards: never
       tags: [connectors]
       summary: Change topics or settings
       description: A secret that is sent as *** keeps its current value. Needs `alter` on the connector.
@@ -133,14 +133,15 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteConnector
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: deleteConnectorWithPreview
       tags: [connectors]
       summary: Delete a connector
       description: Needs `delete` on the connector. A link is refused while its deletion could lose records.
       parameters:
         - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
       responses:
-        '200': {$ref: '#/components/responses/ConnectorDeletion'}
+        '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/delete:
@@ -162,7 +163,7 @@ paths:
                 bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
-        '200': {$ref: '#/components/responses/ConnectorDeletion'}
+        '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/pause:
@@ -376,10 +377,10 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
     patch:
       operationId: moveConnectorPositions
-      x-discards: unguarded
+      x-discards: guarded
       tags: [connectors]
       summary: Change the positions of a paused connector
-      description: Needs `alter` on the connector.
+      description: Needs `alter` on the connector. The loss counts the records that a sink skips.
       requestBody:
         required: true
         content:
@@ -387,17 +388,32 @@ paths:
             schema:
               type: object
               required: [positions]
-              properties: {positions: {$ref: '#/components/schemas/Settings'}}
+              properties: {positions: {$ref: '#/components/schemas/Settings'}, preview: {$ref: '#/components/schemas/Preview'}, bounds: {$ref: '#/components/schemas/Bounds'}}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: resetConnectorPositions
-      x-discards: unguarded
+      x-discards: guarded
+      x-preview: resetConnectorPositionsWithPreview
       tags: [connectors]
       summary: Reset all positions of a paused connector to the start
       description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/positions/delete:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
+    post:
+      operationId: resetConnectorPositionsWithPreview
+      x-discards: guarded
+      tags: [connectors]
+      summary: Preview or confirm the reset of a connector's positions
+      description: Like `DELETE /connectors/{name}/positions`.
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeletionRequest'}}}
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
         default: {$ref: '#/components/responses/Refused'}
@@ -511,9 +527,6 @@ components:
   parameters:
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
   responses:
-    ConnectorDeletion:
-      description: Deleted, unless the request is a preview
-      content: {application/json: {schema: {type: object, properties: {loss: {$ref: '#/components/schemas/Loss'}}}}}
     LinkProgress:
       description: The result of one attempt
       content:
@@ -695,7 +708,7 @@ components:
               target: {type: string}
               content: {type: string}
               note: {type: string}
-    ConnectorPositions: {type: object, required: [positions], properties: {positions: {$ref: '#/components/schemas/Texts'}}}
+    ConnectorPositions: {type: object, required: [positions], properties: {positions: {$ref: '#/components/schemas/Texts'}, loss: {$ref: '#/components/schemas/Loss'}}}
     ConnectorType:
       type: object
       required: [plugin, type, direction, description, guarantee]

@@ -17,6 +17,8 @@ import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.PolicyPreview;
 import io.mortise.protocol.amqp.host.VirtualHost;
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -157,6 +159,16 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
                     }
                 });
         return true;
+    }
+
+    @Override
+    public @Nullable String topicOfExchange(TenantId tenant, String name) {
+        Exchange exchange =
+                stored(tenant).hasExchange(name)
+                        ? inside.hosts().of(tenant).table().exchange(name)
+                        : null;
+        String topic = exchange == null ? null : Addresses.topic(exchange);
+        return topic != null && name.equals(Addresses.exchangeOfTopic(topic)) ? topic : null;
     }
 
     @Override

@@ -153,7 +153,8 @@ final class BindingKind extends TopologyKind {
             }
             Change change = change(planner, Change.Action.DELETE, row);
             if (holding.contains(row.path("source").asText())) {
-                planner.addDeletionOfData(Stage.DELETE_BINDINGS, change, delete(planner, row));
+                planner.addDeletionOfData(
+                        Stage.DELETE_BINDINGS, change, () -> delete(planner, row));
             } else {
                 planner.add(Stage.DELETE_BINDINGS, change, delete(planner, row));
             }

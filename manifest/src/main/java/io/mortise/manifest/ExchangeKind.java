@@ -80,7 +80,7 @@ final class ExchangeKind extends TopologyKind {
                 planner.addDeletionOfData(
                         Stage.DELETE_EXCHANGES_AND_QUEUES,
                         deletion(planner, name),
-                        delete(planner, name));
+                        () -> delete(planner, name));
             } else {
                 planner.add(
                         Stage.DELETE_EXCHANGES_AND_QUEUES,

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -215,8 +216,7 @@ final class Planner {
      * at risk, the plan cannot be applied unless deleting data is allowed.
      *
      * @param subject begins the message about the loss
-     * @return sends the change. Unless deleting data is allowed, the broker refuses it if messages
-     *     have come to be at risk since
+     * @return sends the change. The broker refuses it if it would discard more than the plan showed
      */
     Runnable guarded(
             Resource resource,
@@ -226,8 +226,8 @@ final class Planner {
             String path,
             ObjectNode body) {
         JsonNode loss = api.preview(method, path, body).path("loss");
-        List<String> findings = loss.path("findings").valueStream().map(JsonNode::asText).toList();
-        String message = subject + " (" + String.join("; ", findings) + ")";
+        String findings = findings(loss);
+        String message = subject + " (" + findings + ")";
         if (loss.path("atRisk").asLong() > 0 && !deletesData()) {
             String refusal = message + "; to accept that, add --delete-data (operator: deleteData)";
             warn(refusal);
@@ -235,13 +235,40 @@ final class Planner {
         } else if (!findings.isEmpty()) {
             warn(message);
         }
+        return confirmation(method, path, body, loss);
+    }
+
+    /** Returns the request that discards no more than a preview of it has found. */
+    private Runnable confirmation(String method, String path, ObjectNode body, JsonNode loss) {
         ObjectNode confirmed = body.deepCopy();
+        ArrayNode bounds = confirmed.putArray("bounds");
         if (deletesData()) {
-            confirmed.put("force", true);
-        } else {
-            confirmed.putArray("bounds");
+            loss.path("bounds").forEach(bounds::add);
         }
         return () -> api.send(method, path, confirmed);
+    }
+
+    /**
+     * Previews a deletion, and warns of the messages that it discards.
+     *
+     * @return sends the deletion. The broker refuses it if it would discard more than that
+     */
+    Runnable boundedDeletion(Change change, String path, ObjectNode body) {
+        JsonNode loss = api.preview("POST", path, body).path("loss");
+        if (loss.path("count").asLong() + loss.path("atRisk").asLong() > 0) {
+            warn(
+                    "the deletion of %s '%s' of tenant '%s' can discard messages (%s)"
+                            .formatted(
+                                    change.kind(), change.name(), change.tenant(), findings(loss)));
+        }
+        return confirmation("POST", path, body, loss);
+    }
+
+    private static String findings(JsonNode loss) {
+        return loss.path("findings")
+                .valueStream()
+                .map(JsonNode::asText)
+                .collect(Collectors.joining("; "));
     }
 
     List<Problem> forbiddenLosses() {
@@ -262,10 +289,12 @@ final class Planner {
 
     /**
      * Adds the deletion of a resource that can hold messages if that is allowed, or else a warning.
+     *
+     * @param requests called only if the deletion is allowed
      */
-    void addDeletionOfData(Stage stage, Change change, Runnable requests) {
+    void addDeletionOfData(Stage stage, Change change, Supplier<Runnable> requests) {
         if (deletesData()) {
-            add(stage, change, requests);
+            add(stage, change, requests.get());
         } else {
             warn(
                     "%s '%s' of tenant '%s' is not declared, but stays because deleting data is not allowed"

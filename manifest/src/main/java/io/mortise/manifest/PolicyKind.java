@@ -129,12 +129,9 @@ final class PolicyKind extends TopologyKind {
                 planner.addDeletionOfData(
                         Stage.DELETE_POLICIES,
                         deletion(planner, name),
-                        deletePolicy(planner, name));
+                        () -> delete(planner, name));
             } else {
-                planner.add(
-                        Stage.DELETE_POLICIES,
-                        deletion(planner, name),
-                        deletePolicy(planner, name));
+                planner.add(Stage.DELETE_POLICIES, deletion(planner, name), delete(planner, name));
             }
         }
     }
@@ -153,18 +150,6 @@ final class PolicyKind extends TopologyKind {
                         .formatted(name(), policy.resource().name(), planner.api().tenant());
         return planner.guarded(
                 policy.resource(), "definition", subject, "PUT", path(), policy.body());
-    }
-
-    /**
-     * Without force, the broker refuses a deletion after which another policy discards messages.
-     */
-    private Runnable deletePolicy(Planner planner, String name) {
-        return delete(
-                planner,
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("name", name)
-                        .put("force", planner.deletesData()));
     }
 
     private static boolean isForQueues(JsonNode policy) {

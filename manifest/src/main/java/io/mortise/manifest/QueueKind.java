@@ -45,7 +45,7 @@ final class QueueKind extends TopologyKind {
             planner.addDeletionOfData(
                     Stage.DELETE_EXCHANGES_AND_QUEUES,
                     deletion(planner, name),
-                    delete(planner, name));
+                    () -> delete(planner, name));
         }
     }
 }

@@ -79,10 +79,11 @@ final class TopicKind implements Kind {
             surplus.removeAll(ConnectorKind.promotedTopics(api));
         }
         for (String name : surplus) {
+            Change change = planner.change(Change.Action.DELETE, this, name, List.of());
+            String path = TenantApi.path("topics", name) + "/delete";
+            ObjectNode body = JsonNodeFactory.instance.objectNode().put("ifUnneeded", true);
             planner.addDeletionOfData(
-                    Stage.DELETE_DATA,
-                    planner.change(Change.Action.DELETE, this, name, List.of()),
-                    () -> api.send("DELETE", TenantApi.path("topics", name), null));
+                    Stage.DELETE_DATA, change, () -> planner.boundedDeletion(change, path, body));
         }
     }
 

@@ -160,8 +160,12 @@ abstract class TopologyKind implements Kind {
         return () -> planner.api().send("POST", path() + "/delete", object);
     }
 
+    /** Returns the deletion of a named object, which discards no more than the plan shows. */
     final Runnable delete(Planner planner, String name) {
-        return delete(planner, JsonNodeFactory.instance.objectNode().put("name", name));
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("name", name);
+        return planner.deletesData()
+                ? planner.boundedDeletion(deletion(planner, name), path() + "/delete", body)
+                : delete(planner, body);
     }
 
     final Change deletion(Planner planner, String name) {

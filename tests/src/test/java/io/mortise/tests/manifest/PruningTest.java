@@ -3,9 +3,16 @@
 package io.mortise.tests.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+
+import io.mortise.manifest.Manifest;
+import io.mortise.manifest.Plan;
+import io.mortise.manifest.Pruning;
+import io.mortise.manifest.client.HttpAdminApi;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +102,32 @@ final class PruningTest extends TenantFixture {
         assertThat(broker.run("export --tenant neighbour").ok()).isEqualTo(neighbour);
         assertThat(broker.run("apply --prune --delete-data " + broker.file("tenants: []")).ok())
                 .isEqualTo(NO_CHANGES);
+    }
+
+    @Test
+    void pruneDiscardsNoMessageThatArrivedAfterItsPlan() throws Exception {
+        createTenant("late", "topics: [{name: old, partitions: 1}]\nqueues: [{name: idle}]\n");
+        try (HttpAdminApi api = api("app@late");
+                Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            JsonNode message = JSON.createObjectNode().put("topic", "old").put("value", "x");
+            api.send("POST", "/messages", message);
+            publish(channel, "", "idle", Map.of());
+            Plan topics = pruning(api, "topics: []");
+            Plan queues = pruning(api, "queues: []");
+            api.send("POST", "/messages", message);
+            publish(channel, "", "idle", Map.of());
+
+            assertThat(topics.warnings().toString()).contains("topic 'old' has 1 messages");
+            assertThatThrownBy(() -> topics.apply(_ -> {})).hasMessageContaining("has 2 messages");
+            assertThatThrownBy(() -> queues.apply(_ -> {})).hasMessageContaining("has 2 messages");
+            assertThat(pruning(api, "topics: []\nqueues: []").apply(_ -> {})).hasSize(2);
+        }
+    }
+
+    private static Plan pruning(HttpAdminApi api, String text) {
+        return Plan.of(
+                Manifest.parse("late", text), api, (_, _, name) -> name, new Pruning(true, true));
     }
 
     @Test

@@ -49,6 +49,7 @@ final class DiscardModelTest {
                 try (Channel channel = connection.createChannel()) {
                     new Run(api, channel, seed).play();
                 }
+                new TopicDiscardRun(api, seed).play(STEPS / 2);
             }
         }
     }

@@ -95,7 +95,9 @@ public enum Op {
     // The publishes that a broker node has refused.
     REFUSED_PUBLISHES(61),
     // The counts of a shared subscription, from feature level 23 on.
-    GROUP_PROGRESS(62);
+    GROUP_PROGRESS(62),
+    // Several publishes of one session, from feature level 23 on.
+    PUBLISH_RUN(63);
 
     private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
 

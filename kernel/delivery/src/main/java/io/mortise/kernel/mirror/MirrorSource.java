@@ -35,15 +35,24 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Supplies one broker node with the offsets of all partitions that change, and with the batches
  * that it reads. Nothing uncommitted is sent. Confined to the stream's event loop unless a method
  * states otherwise.
+ *
+ * <p>A partition becomes <em>quiet</em> when its offsets are sent, unless the node reads it. Its
+ * further changes then cost nothing until the node reads it, a response needs all offsets, or
+ * {@link #QUIET_NANOS} have passed. A reader that waits at the end of an idle partition therefore
+ * learns of the first batch at once, and its read keeps the later ones prompt. A stamped batch also
+ * ends the quiet, because feeds that merge partitions must know every stamp that has been issued.
  */
 public final class MirrorSource {
     private static final int MAX_PUSH_BYTES = 2 << 20;
+
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Older epochs are reported as unknown. */
     private static final int MAX_EPOCHS = 256;
@@ -81,6 +90,11 @@ public final class MirrorSource {
 
     /** The partitions that have changed or have uncommitted batches. */
     private final Set<Tracked> active = new LinkedHashSet<>();
+
+    /** The partitions that have become quiet since all were last resumed. */
+    private final Set<Tracked> quieted = new LinkedHashSet<>();
+
+    private boolean resumeScheduled;
 
     /** The barriers since the last flush. */
     private final Queue<Barrier> newBarriers = new ArrayDeque<>();
@@ -127,7 +141,7 @@ public final class MirrorSource {
         new MirrorReads(services, this, turn).serve(stream);
     }
 
-    /** Requests a {@link #flush}. A slow node gets fewer, and so skips states. Thread-safe. */
+    /** Requests that changes are sent. A slow node skips states. Thread-safe. */
     public void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             turn.execute(this::flushScheduled);
@@ -139,7 +153,7 @@ public final class MirrorSource {
             stream.afterCongestion(this::flushScheduled);
         } else {
             scheduled.set(false);
-            flush();
+            sendChanges();
         }
     }
 
@@ -154,15 +168,43 @@ public final class MirrorSource {
 
     /** Sends the current metadata and offsets, which therefore precede whatever is sent next. */
     public void flush() {
+        resumeAll();
+        sendChanges();
+    }
+
+    private void resumeAll() {
+        quieted.forEach(Tracked::activate);
+        quieted.clear();
+    }
+
+    private void resumeLater() {
+        if (!resumeScheduled && !quieted.isEmpty()) {
+            resumeScheduled = true;
+            Runnable resume =
+                    () -> {
+                        resumeScheduled = false;
+                        resumeAll();
+                        schedule();
+                    };
+            services.scheduler().schedule(() -> turn.execute(resume), QUIET_NANOS);
+        }
+    }
+
+    /** Sends the metadata, and the offsets of the partitions that are not quiet. */
+    private void sendChanges() {
         if (stream.isClosed()) {
             return;
+        }
+        if (!newBarriers.isEmpty()) {
+            resumeAll();
         }
         trackChangedTopics(); // Most of the work is done before the pause.
         long issued = services.order().pause(this::sample);
         sendMetadata.run();
         sendOffsets(issued);
         active.forEach(Tracked::releaseBarriers);
-        active.removeIf(Tracked::isSettled);
+        active.removeIf(it -> it.quiet || it.isSettled());
+        resumeLater();
         for (Barrier barrier = newBarriers.poll(); barrier != null; barrier = newBarriers.poll()) {
             for (PartitionKey key : barrier.partitions) {
                 Tracked partition = tracked.get(key);
@@ -189,13 +231,14 @@ public final class MirrorSource {
         }
     }
 
-    /** Like {@link #flush()}, even if the log has yet to notify its listeners. */
+    /** Sends the offsets of a log that the node reads, even if it has yet to notify listeners. */
     void flush(Partition log) {
         Tracked partition = tracked.get(PartitionKey.of(log));
         if (partition != null) {
+            partition.wasRead = true;
             partition.activate();
         }
-        flush();
+        sendChanges();
     }
 
     /** Sets whether a partition's new batches are sent with its offsets. */
@@ -213,10 +256,7 @@ public final class MirrorSource {
                 active.add(next);
             }
         }
-        for (Tracked partition : active) {
-            partition.queued.set(false);
-            partition.sampled = LogBounds.of(partition.log, partition.stamps);
-        }
+        active.forEach(Tracked::sample);
     }
 
     private void trackChangedTopics() {
@@ -265,7 +305,9 @@ public final class MirrorSource {
         private final List<Registration> listeners;
         LogBounds sampled;
         boolean watched;
+        boolean wasRead;
         boolean closed;
+        volatile boolean quiet;
         @Nullable LogBounds sent;
         private long pushedEnd;
 
@@ -275,13 +317,49 @@ public final class MirrorSource {
             this.sampled = LogBounds.of(log, stamps);
             this.listeners =
                     List.of(
-                            log.onAdvance(Visibility.COMMITTED, Runnable::run, _ -> requestRun()),
-                            log.onAdvance(Visibility.SEQUENCED, Runnable::run, _ -> activate()));
+                            log.onAdvance(Visibility.COMMITTED, Runnable::run, _ -> committed()),
+                            log.onAdvance(Visibility.SEQUENCED, Runnable::run, _ -> sequenced()));
             stamps.addReader(this);
+        }
+
+        private void committed() {
+            if (!quiet) {
+                enqueue();
+                schedule();
+            }
+        }
+
+        private void sequenced() {
+            if (!quiet) {
+                enqueue();
+            }
+        }
+
+        /**
+         * Runs while no stamp can be issued, so a partition with a pending stamp is never quiet.
+         */
+        void sample() {
+            queued.set(false);
+            sampled = LogBounds.of(log, stamps);
+            quiet =
+                    !watched
+                            && !wasRead
+                            && sent != null
+                            && sampled.end() > sent.end()
+                            && sampled.firstPending() == PartitionOrder.NOTHING_PENDING;
+            wasRead = false;
+            if (quiet) {
+                quieted.add(this);
+            }
         }
 
         @Override
         public void activate() {
+            quiet = false;
+            enqueue();
+        }
+
+        private void enqueue() {
             if (!queued.get() && queued.compareAndSet(false, true)) {
                 activated.add(this);
             }
@@ -355,6 +433,7 @@ public final class MirrorSource {
         void close() {
             closed = true;
             active.remove(this);
+            quieted.remove(this);
             listeners.forEach(Registration::close);
             stamps.removeReader(this);
         }

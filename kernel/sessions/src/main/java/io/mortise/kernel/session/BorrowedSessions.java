@@ -103,7 +103,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private final Registration ticking;
     private volatile @Nullable NodeStream stream;
     private volatile Map.@Nullable Entry<NodeStream, List<MessageLane>> lanes;
-    private final BooleanSupplier reportsGroups;
+    private final BooleanSupplier upgraded;
     private final Uplink.Lane groupQueries;
     private volatile long term;
     private volatile boolean activeHeapIsFull;
@@ -111,15 +111,16 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     /**
      * Creates the sessions of a broker node.
      *
-     * @param reportsGroups true if the feature level allows {@link FindGroupProgress}
+     * @param upgraded true if the feature level allows {@link FindGroupProgress} and {@link
+     *     SessionFrames.PublishRun}
      */
     public BorrowedSessions(
             DeliveryServices services,
             Uplink uplink,
             SessionMetadata metadata,
-            BooleanSupplier reportsGroups,
+            BooleanSupplier upgraded,
             Metrics metrics) {
-        this.reportsGroups = reportsGroups;
+        this.upgraded = upgraded;
         this.groupQueries = uplink.lane(MAX_GROUP_QUERIES);
         this.uplink = uplink;
         this.metadata = metadata;
@@ -153,6 +154,10 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         return current != null && current.getKey().equals(on) ? current.getValue() : List.of();
     }
 
+    boolean isUpgraded() {
+        return upgraded.getAsBoolean();
+    }
+
     /** Returns the number of sessions that have not been returned. */
     public int count() {
         return sessions.size();
@@ -165,7 +170,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
 
     @Override
     public CompletionStage<GroupProgress> groupProgress(TenantId tenant, AddressFilter shared) {
-        if (!reportsGroups.getAsBoolean()) {
+        if (!isUpgraded()) {
             return CompletableFuture.failedFuture(
                     new RefusedException(
                             Reason.UNSUPPORTED, "the cluster is not fully upgraded yet"));

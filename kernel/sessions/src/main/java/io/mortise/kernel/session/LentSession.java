@@ -15,10 +15,11 @@ import io.mortise.kernel.session.LendingFrames.NumberedOpen;
 import io.mortise.kernel.session.LendingFrames.OpenConfirmed;
 import io.mortise.kernel.session.LendingFrames.Opened;
 import io.mortise.kernel.session.SessionFrames.Change;
-import io.mortise.kernel.session.SessionFrames.Claimed;
 import io.mortise.kernel.session.SessionFrames.Event;
 import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.session.SessionFrames.Outcomes;
 import io.mortise.kernel.session.SessionFrames.Publish;
+import io.mortise.kernel.session.SessionFrames.PublishRun;
 import io.mortise.kernel.session.SessionFrames.Release;
 import io.mortise.kernel.session.SessionFrames.Released;
 import io.mortise.kernel.stream.Body;
@@ -257,18 +258,26 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
 
     private void apply(Change change, Reply reply) {
         switch (change) {
-            case Publish publish -> publish(publish, reply);
+            case Publish publish -> publish(publish, reply::complete);
+            case PublishRun run -> publishAll(run.publishes(), reply);
             case Release release -> releaseIdentifier(release.identifier(), reply);
             case Event event -> backend().append(event.event(), reply::complete);
         }
     }
 
-    private void publish(Publish publish, Reply reply) {
+    private void publishAll(List<Publish> publishes, Reply reply) {
+        var run = new RunReply(publishes.size(), reply);
+        for (int i = 0; i < publishes.size(); i++) {
+            publish(publishes.get(i), run.callback(i));
+        }
+    }
+
+    private void publish(Publish publish, PublishCallback callback) {
         namesOrigin = publish.namesOrigin();
         pendingPublishes++;
         PublishCallback answer =
                 refusal -> {
-                    reply.complete(refusal);
+                    callback.completed(refusal);
                     pendingPublishes--;
                     checkPublished();
                 };
@@ -347,7 +356,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         return claims;
     }
 
-    private Claimed claim(List<AddressFilter> filters) {
+    private Outcomes claim(List<AddressFilter> filters) {
         List<@Nullable Refusal> results = new ArrayList<>();
         for (AddressFilter filter : filters) {
             Refusal refusal =
@@ -359,7 +368,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
                 claims().add(filter);
             }
         }
-        return new Claimed(results);
+        return new Outcomes(results);
     }
 
     private void retain(AddressFilter filter) {

@@ -13,7 +13,7 @@ import io.mortise.kernel.delivery.publish.LaneMessage;
 import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.delivery.publish.Publisher;
 import io.mortise.kernel.session.SessionFrames.Barrier;
-import io.mortise.kernel.session.SessionFrames.Claimed;
+import io.mortise.kernel.session.SessionFrames.Outcomes;
 import io.mortise.kernel.session.SessionFrames.Publish;
 import io.mortise.kernel.session.SessionFrames.Release;
 import io.mortise.kernel.session.SessionFrames.Released;
@@ -240,12 +240,11 @@ final class RemotePublisher implements SessionPublisher {
         int retained = message.retained() && isStoredAgain(identifier, message) ? 1 : 0;
         repeatableRetained += retained;
         transmitted++;
-        requests.call(
+        requests.publish(
                 new Publish(
                         requests.session(), flow.origin() != null, authorized, identifier, message),
                 partition == null ? tenant : partition,
-                message.qos() > 0,
-                (_, refusal) -> {
+                refusal -> {
                     transmitted--;
                     repeatableRetained -= retained;
                     if (callback != null) {
@@ -253,7 +252,6 @@ final class RemotePublisher implements SessionPublisher {
                     }
                     progressed();
                 });
-        message.payload().release();
     }
 
     @Override
@@ -331,7 +329,7 @@ final class RemotePublisher implements SessionPublisher {
                     requests.call(
                             new Barrier(requests.session(), exclusive),
                             (body, _) -> {
-                                claims.answered(exclusive, Claimed.read(body).refusals());
+                                claims.answered(exclusive, Outcomes.read(body).refusals());
                                 context.delivery
                                         .runner()
                                         .afterOffering(

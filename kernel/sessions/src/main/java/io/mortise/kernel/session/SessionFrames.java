@@ -65,6 +65,44 @@ final class SessionFrames {
         }
     }
 
+    /**
+     * Publishes several messages in their order. The response is empty if none was refused, and
+     * otherwise {@link Outcomes}.
+     */
+    record PublishRun(List<Publish> publishes) implements Change {
+        /** Allows for the fields around a message. */
+        private static final int PUBLISH_BYTES = 40;
+
+        static PublishRun read(ByteBuf in) {
+            // Each message owns a reference to the body, of which its payload is a slice.
+            return new PublishRun(Wire.getRest(in, _ -> Publish.read(Wire.getSlice(in).retain())));
+        }
+
+        @Override
+        public Op op() {
+            return Op.PUBLISH_RUN;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            for (Publish publish : publishes) {
+                int start = out.writeInt(0).writerIndex();
+                publish.write(out);
+                out.setInt(start - Integer.BYTES, out.writerIndex() - start);
+            }
+        }
+
+        @Override
+        public int sizeHint() {
+            return publishes.stream().mapToInt(it -> PUBLISH_BYTES + it.sizeHint()).sum();
+        }
+
+        @Override
+        public long session() {
+            return publishes.getFirst().session();
+        }
+    }
+
     /** Releases the identifier of a publish of QoS 2. */
     record Release(long session, int identifier) implements Change {
         static Release read(ByteBuf in) {
@@ -131,6 +169,7 @@ final class SessionFrames {
             Change change =
                     switch (op) {
                         case PUBLISH -> Publish.read(in);
+                        case PUBLISH_RUN -> PublishRun.read(in);
                         case RELEASE_ID -> Release.read(in);
                         case EVENT -> Event.read(in);
                         default -> throw new IllegalArgumentException(op + " has no number");
@@ -197,10 +236,12 @@ final class SessionFrames {
         }
     }
 
-    /** The response to {@link Barrier}: for each claim a refusal, or null if it is granted. */
-    record Claimed(List<@Nullable Refusal> refusals) implements Body {
-        static Claimed read(ByteBuf in) {
-            return new Claimed(
+    /**
+     * For each claim of a {@link Barrier} or message of a {@link PublishRun}, a refusal or null.
+     */
+    record Outcomes(List<@Nullable Refusal> refusals) implements Body {
+        static Outcomes read(ByteBuf in) {
+            return new Outcomes(
                     Wire.<@Nullable Refusal>getRest(
                             in, _ -> in.readBoolean() ? null : Wire.getRefusal(in)));
         }

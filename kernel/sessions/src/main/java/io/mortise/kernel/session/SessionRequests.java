@@ -7,11 +7,14 @@ import io.mortise.kernel.delivery.publish.MessageLane;
 import io.mortise.kernel.session.SessionFrames.Answered;
 import io.mortise.kernel.session.SessionFrames.Change;
 import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.session.SessionFrames.Publish;
+import io.mortise.kernel.session.SessionFrames.PublishRun;
 import io.mortise.kernel.stream.Encoded;
 import io.mortise.kernel.stream.NodeStream;
 import io.mortise.kernel.stream.Op;
 import io.mortise.kernel.stream.Request;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.PublishCallback;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -26,7 +29,8 @@ import java.util.stream.Stream;
 /**
  * The unanswered requests of one session on a broker node. They are sent in order, and again on the
  * next stream. Changes have numbers, by which the same active node recognizes a repetition.
- * Confined to the session's event loop.
+ * Publishes wait in an {@link OpenRun} for the end of the event loop's current task, or for another
+ * request. Confined to the session's event loop.
  */
 final class SessionRequests {
     private static final int MAX_BYTES = 1 << 20;
@@ -38,6 +42,7 @@ final class SessionRequests {
     private static final class Call {
         private final long number;
         private final Encoded request;
+        private final int sizeBytes;
         private final Object destination;
         private final boolean repeatable;
         private final NodeStream.Callback callback;
@@ -46,18 +51,20 @@ final class SessionRequests {
         Call(
                 long number,
                 Request request,
+                int messages,
                 Object destination,
                 boolean repeatable,
                 NodeStream.Callback callback) {
             this.number = number;
             this.request = Encoded.request(request);
+            this.sizeBytes = messages * OVERHEAD_BYTES + this.request.bytes().readableBytes();
             this.destination = destination;
             this.repeatable = repeatable;
             this.callback = callback;
         }
 
         int sizeBytes() {
-            return OVERHEAD_BYTES + request.bytes().readableBytes();
+            return sizeBytes;
         }
     }
 
@@ -69,6 +76,7 @@ final class SessionRequests {
     private final ArrayDeque<Call> sent = new ArrayDeque<>(0);
     private final ArrayDeque<Runnable> onIdle = new ArrayDeque<>(0);
     private @Nullable NodeStream stream;
+    private @Nullable OpenRun run;
     private @Nullable Refusal failure;
     private Runnable onProgress = () -> {};
     private @Nullable Runnable onFirstRequest;
@@ -138,7 +146,32 @@ final class SessionRequests {
     }
 
     void call(SessionFrame request, NodeStream.Callback callback) {
+        endRun();
         call(request, shard, true, callback);
+    }
+
+    /** Queues a publish, and takes over its payload. See {@link OpenRun} for the parameters. */
+    void publish(Publish publish, Object destination, PublishCallback callback) {
+        if (run != null && run.add(publish, destination, callback)) {
+            if (run.isFull()) {
+                endRun();
+            }
+            return;
+        }
+        endRun();
+        run = new OpenRun(publish, destination, callback);
+        if (run.isFull() || failure != null || !node.isUpgraded() || !loop.test(this::endRun)) {
+            endRun();
+        }
+    }
+
+    private void endRun() {
+        OpenRun ended = run;
+        if (ended != null) {
+            run = null;
+            call(ended.request(), ended.destination(), ended.isRepeatable(), ended::answered);
+            ended.releaseMessages();
+        }
     }
 
     /**
@@ -147,7 +180,7 @@ final class SessionRequests {
      * @param destination what the request waits for on the active node; see {@link SharedWindow}
      * @param repeatable false to fail the request if its stream closes after it was sent
      */
-    void call(
+    private void call(
             SessionFrame request,
             Object destination,
             boolean repeatable,
@@ -158,7 +191,15 @@ final class SessionRequests {
             return;
         }
         long number = ++lastNumber;
-        var call = new Call(number, withNumber(number, request), destination, repeatable, callback);
+        int messages = request instanceof PublishRun it ? it.publishes().size() : 1;
+        var call =
+                new Call(
+                        number,
+                        withNumber(number, request),
+                        messages,
+                        destination,
+                        repeatable,
+                        callback);
         count(call.sizeBytes());
         unsent.add(call);
         transmit();
@@ -259,7 +300,10 @@ final class SessionRequests {
             keptResponses = 0;
             stream.send(new Answered(session, lastNumber + 1));
         }
-        while (!onIdle.isEmpty() && bytes == 0 && (stream != null || failure != null)) {
+        while (!onIdle.isEmpty()
+                && bytes == 0
+                && run == null
+                && (stream != null || failure != null)) {
             onIdle.remove().run();
         }
     }
@@ -291,6 +335,8 @@ final class SessionRequests {
 
     /** Fails the unanswered and all later requests. */
     void fail(Refusal why) {
+        stream = null;
+        endRun();
         failure = why;
         List<Call> all = Stream.concat(sent.stream(), unsent.stream()).toList();
         discard();

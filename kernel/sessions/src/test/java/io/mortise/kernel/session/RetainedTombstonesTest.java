@@ -5,14 +5,7 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mortise.kernel.delivery.MemoryTopics;
-import io.mortise.kernel.record.BatchBuilder;
-import io.mortise.spi.broker.AckLevel;
-import io.mortise.spi.broker.Partition.Origin;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +25,7 @@ class RetainedTombstonesTest {
     }
 
     private void kafka(String key, String value) {
-        ByteBuf batch = Unpooled.buffer();
-        BatchBuilder builder = new BatchBuilder();
-        builder.begin(batch, 0);
-        ByteBuf bytes = value == null ? null : Unpooled.copiedBuffer(value, UTF_8);
-        byte[] name = key.getBytes(UTF_8);
-        builder.append(1, name, 0, name.length, bytes, Unpooled.EMPTY_BUFFER, 0);
-        builder.finish();
-        topic.partitions()
-                .getFirst()
-                .append(batch, -1, Origin.CLIENT, AckLevel.SEQUENCED, Runnable::run, null);
+        KafkaRecords.append(topic.partitions().getFirst(), key, value);
         world.run(3_000);
     }
 

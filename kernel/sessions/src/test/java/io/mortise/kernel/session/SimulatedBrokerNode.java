@@ -14,6 +14,7 @@ import io.mortise.kernel.mirror.Mirrors;
 import io.mortise.kernel.stream.Encoded;
 import io.mortise.kernel.stream.Op;
 import io.mortise.kernel.stream.Uplink;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.netty.buffer.Unpooled;
 
@@ -78,6 +79,10 @@ final class SimulatedBrokerNode {
 
     Borrower borrower() {
         return requireNonNull(borrower);
+    }
+
+    Partition mirrorOf(Partition log) {
+        return requireNonNull(requireNonNull(topics.find(log.topic().id())).partition(log.index()));
     }
 
     SimulatedLink link() {

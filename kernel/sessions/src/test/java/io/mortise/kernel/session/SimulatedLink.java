@@ -39,6 +39,7 @@ final class SimulatedLink {
         private final Random random;
         private long passing = Long.MAX_VALUE;
         private Runnable onHeld = () -> {};
+        private long sentBytes;
 
         private Direction(
                 EmbeddedChannel sender,
@@ -57,10 +58,18 @@ final class SimulatedLink {
                                         Object message,
                                         ChannelPromise promise) {
                                     underWay.add(ByteBufUtil.getBytes((ByteBuf) message));
+                                    sentBytes += ((ByteBuf) message).readableBytes();
                                     ((ByteBuf) message).release();
                                     deliverLater();
                                 }
                             });
+        }
+
+        /** Returns the number of bytes that were sent since the last call. */
+        long takeSentBytes() {
+            long bytes = sentBytes;
+            sentBytes = 0;
+            return bytes;
         }
 
         /** Lets some more bytes pass, and runs a task when it holds back the first. */

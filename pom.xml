@@ -203,6 +203,7 @@
         <maven-compiler.version>3.16.0</maven-compiler.version>
         <maven-dependency.version>3.11.0</maven-dependency.version>
         <maven-deploy.version>3.1.4</maven-deploy.version>
+        <maven-enforcer.version>3.8.0</maven-enforcer.version>
         <maven-jar.version>3.5.1</maven-jar.version>
         <maven-javadoc.version>3.12.0</maven-javadoc.version>
         <maven-resources.version>3.5.0</maven-resources.version>
@@ -1514,6 +1515,28 @@
             </plugins>
         </pluginManagement>
         <plugins>
+            <plugin>
+                <!-- Not inherited: the requirement is that of this source tree, not of the plugins outside it. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <version>${maven-enforcer.version}</version>
+                <inherited>false</inherited>
+                <executions>
+                    <execution>
+                        <id>maven-version</id>
+                        <goals>
+                            <goal>enforce</goal>
+                        </goals>
+                        <configuration>
+                            <rules>
+                                <requireMavenVersion>
+                                    <version>[3.10,)</version>
+                                </requireMavenVersion>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <!-- The formatter is Java 21 and Maven may run on 17: so it is fetched here and run by .ci/format. -->
                 <groupId>org.apache.maven.plugins</groupId>

@@ -7,13 +7,12 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
-import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { filesBelow, stage } from "./pages.mjs";
 
 const run = (program, ...words) => execFileSync(program, words, { stdio: "inherit" });
 
-process.chdir(path.dirname(process.argv[1]));
+process.chdir(import.meta.dirname);
 fs.rmSync("target/pages", { recursive: true, force: true });
 stage("target/pages");
 

@@ -5,9 +5,8 @@
 
 import fs from "node:fs";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const ROOT = path.dirname(import.meta.dirname);
 const FRONT_PAGE = "manual/index.md";
 const FOR_CONTRIBUTORS = /^docs\/adr\/|^docs\/internals\/(?!limits|glossary)|^plugins\/admin-console\//;
 
@@ -40,8 +39,9 @@ const read = (page) => fs.readFileSync(path.join(ROOT, page), "utf8");
 
 export function filesBelow(folder) {
   return fs
-    .readdirSync(folder, { withFileTypes: true })
-    .flatMap((it) => (it.isDirectory() ? filesBelow(path.join(folder, it.name)) : [path.join(folder, it.name)]))
+    .readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((it) => !it.isDirectory())
+    .map((it) => path.join(it.parentPath, it.name))
     .sort();
 }
 

@@ -12,7 +12,7 @@ import { gzipSync } from "node:zlib";
 
 const PAGES = "target/web/console";
 const KERNEL_API = "../../kernel/admin/src/main/resources/io/mortise/kernel/admin/openapi.yaml";
-const MODULES = "../../modules";
+const API_FRAGMENTS = "../../modules/*/src/main/resources/**/openapi.yaml";
 const OPENAPI = "target/api/openapi.json";
 const API_TYPES = "target/api/openapi.d.ts";
 const MAX_GZIP_BYTES = 250_000;
@@ -27,19 +27,15 @@ function run(program, ...words) {
   try {
     execFileSync(program, words, { stdio: "inherit" });
   } catch (error) {
-    fail(
-      error.code === "ENOENT"
-        ? `${program} is missing. On Debian and Ubuntu: apt-get install nodejs npm`
-        : `${program} ${words.join(" ")} failed`,
-    );
+    fail(error.code === "ENOENT" ? `${program} is missing` : `${program} ${words.join(" ")} failed`);
   }
 }
 
 function filesBelow(folder) {
-  return fs.readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const name = path.join(folder, entry.name);
-    return entry.isDirectory() ? filesBelow(name) : [name];
-  });
+  return fs
+    .readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
+    .map((entry) => path.join(entry.parentPath, entry.name));
 }
 
 function unlessCurrent(stamp, inputs, step) {
@@ -50,15 +46,6 @@ function unlessCurrent(stamp, inputs, step) {
   fs.rmSync(stamp, { force: true });
   step();
   fs.writeFileSync(stamp, digest);
-}
-
-function apiFragments() {
-  return fs
-    .readdirSync(MODULES)
-    .map((name) => path.join(MODULES, name, "src/main/resources"))
-    .filter((folder) => fs.existsSync(folder))
-    .flatMap(filesBelow)
-    .filter((file) => path.basename(file) === "openapi.yaml");
 }
 
 /** Adds a fragment to the objects and arrays of a document, as the broker does. */
@@ -106,15 +93,15 @@ function writeLicences() {
   );
 }
 
-if (parseInt(process.versions.node) < 18) fail(`Node.js ${process.versions.node} is too old: install 18 or later`);
-process.chdir(path.dirname(process.argv[1]));
+if (parseInt(process.versions.node) < 26) fail(`Node.js ${process.versions.node} is too old: install 26 or later`);
+process.chdir(import.meta.dirname);
 const packageFiles = ["package.json", "package-lock.json"];
 unlessCurrent("node_modules/.installed", packageFiles, () => run("npm", "ci", "--include=dev", "--prefer-offline"));
 const generatorFiles = packageFiles.map((it) => `api-types/${it}`);
 unlessCurrent("api-types/node_modules/.installed", generatorFiles, () =>
   run("npm", "ci", "--prefix=api-types", "--include=dev", "--prefer-offline"),
 );
-const apiFiles = [KERNEL_API, ...apiFragments()];
+const apiFiles = [KERNEL_API, ...fs.globSync(API_FRAGMENTS).sort()];
 unlessCurrent("target/api/built", [...generatorFiles, ...apiFiles], () => writeApiTypes(apiFiles));
 unlessCurrent(
   "target/web/built",

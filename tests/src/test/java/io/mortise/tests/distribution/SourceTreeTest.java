@@ -173,7 +173,7 @@ final class SourceTreeTest {
         assertThat(process.inputReader().lines())
                 .last()
                 .asString()
-                .contains("the build needs Node.js 18 with npm");
+                .contains("the build needs Node.js 26 with npm");
         assertThat(process.waitFor()).isOne();
     }
 }

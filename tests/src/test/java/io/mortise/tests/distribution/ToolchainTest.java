@@ -12,26 +12,32 @@ import io.mortise.connector.testing.TestTools;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Tests how {@code ./mortise} finds and installs its build tools, on a PATH that has only basic
- * commands and a stand-in for micromamba. {@code .ci/fresh-machine} does it with real downloads.
+ * commands, with stand-ins for micromamba and for Maven's archive. {@code .ci/fresh-machine} does
+ * it with real downloads.
  */
 final class ToolchainTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
 
-    /** Records its arguments and creates the folder that follows {@code -p}. */
+    /** Records its arguments and creates the folder that follows {@code -p}, with a JDK in it. */
     private static final String MICROMAMBA =
             """
             echo "$*" >> "$HOME/installed"
-            mkdir -p "$5/bin"
+            mkdir -p "$5/bin" "$5/lib"
+            cp -R "$HOME/jdk" "$5/lib/jvm"
             """;
 
     private final Map<String, String> environment = new HashMap<>();
@@ -41,24 +47,53 @@ final class ToolchainTest {
     private record Result(int status, String output) {}
 
     @BeforeEach
-    void createMachine() throws IOException {
+    void createMachine() throws Exception {
         Path bin = Files.createDirectory(home.resolve("bin"));
-        for (String name : List.of("bash", "dirname", "mkdir", "readlink", "rm", "sh", "touch")) {
+        for (String name : "bash cp dirname gzip mkdir readlink rm sh tar touch".split(" ")) {
             program(name, "exec " + TestTools.program(name) + " \"$@\"");
         }
         environment.putAll(
                 Map.of("HOME", home.toString(), "PATH", bin.toString(), "SHELL", "/bin/sh"));
         Files.writeString(home.resolve("find-jdk"), "exit 1\n");
+        // This JDK runs only the download, so no trust store is written.
+        executable(
+                "jdk/bin/java",
+                "case $1 in */Download.java) exec '%s/bin/java' -XX:TieredStopAtLevel=1 \"$@\";; esac; exit 1"
+                        .formatted(System.getProperty("java.home")));
+        publishMavenArchive();
+    }
+
+    private void publishMavenArchive() throws Exception {
+        executable("apache-maven/bin/mvn", "");
+        String pack = "cd \"$HOME\" && tar -czf maven.tar.gz apache-maven";
+        assertThat(run(List.of(TestTools.program("sh").toString(), "-c", pack), "").status())
+                .isZero();
+        byte[] archive = Files.readAllBytes(home.resolve("maven.tar.gz"));
+        environment.put(
+                "ARCHIVE_SHA512",
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-512").digest(archive)));
     }
 
     private void program(String name, String script) throws IOException {
-        Path file = Files.writeString(home.resolve("bin/" + name), "#!/bin/sh\n" + script + "\n");
+        executable("bin/" + name, script);
+    }
+
+    private void executable(String path, String script) throws IOException {
+        Path file = home.resolve(path);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + script + "\n");
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
     private void installJdkAndMaven() throws IOException {
-        Files.writeString(home.resolve("find-jdk"), "echo /opt/jdk\n");
-        program("mvn", "");
+        Files.writeString(home.resolve("find-jdk"), "echo $HOME/jdk\n");
+        program("mvn", "echo Apache Maven 3.10.0");
+    }
+
+    private void installAllTools() throws IOException {
+        installJdkAndMaven();
+        program("node", "echo v26.0.0");
+        program("npm", "");
     }
 
     private Result requireToolchain() throws Exception {
@@ -78,6 +113,8 @@ final class ToolchainTest {
                 set -euo pipefail
                 source "%s/.ci/toolchain"
                 find_jdk_script=$HOME/find-jdk
+                maven_url=file://$HOME/maven.tar.gz
+                maven_sha512=$ARCHIVE_SHA512
                 require_toolchain
                 echo "JAVA_HOME=$JAVA_HOME PATH=$PATH"
                 """
@@ -97,12 +134,10 @@ final class ToolchainTest {
 
     @Test
     void installedToolsAreUsedWithoutAMessage() throws Exception {
-        installJdkAndMaven();
-        program("node", "echo v18.0.0");
-        program("npm", "");
+        installAllTools();
 
         assertThat(requireToolchain())
-                .isEqualTo(new Result(0, "JAVA_HOME=/opt/jdk PATH=" + home + "/bin\n"));
+                .isEqualTo(new Result(0, "JAVA_HOME=" + home + "/jdk PATH=" + home + "/bin\n"));
     }
 
     @Test
@@ -114,19 +149,22 @@ final class ToolchainTest {
 
         assertThat(first.status()).as(first.output()).isZero();
         assertThat(first.output())
-                .contains("from conda-forge into " + cache, "JAVA_HOME=" + cache + "/openjdk-25.")
-                .containsPattern("openjdk [\\d.]+ +\\d+ MB\n +maven .* MB\n +nodejs .* MB\n")
+                .contains("downloaded into " + cache, "JAVA_HOME=" + cache + "/openjdk-25.")
+                .containsPattern(
+                        "openjdk [\\d.]+ +\\d+ MB from conda-forge\n"
+                                + " +maven .* MB from Maven Central\n"
+                                + " +nodejs .* MB from conda-forge\n")
                 .containsPattern("PATH=.*/nodejs-[\\d.]+/bin:.*/maven-[\\d.]+/bin:");
         assertThat(requireToolchain().output()).startsWith("JAVA_HOME=" + cache);
         assertThat(Files.readAllLines(home.resolve("installed")))
-                .hasSize(3)
+                .hasSize(2)
                 .allMatch(it -> it.matches(".* -c conda-forge \\w+=\\d+\\.\\d+\\.\\d+.*"));
     }
 
     @Test
     void aNodeThatIsTooOldCountsAsMissing() throws Exception {
         installJdkAndMaven();
-        program("node", "echo v16.20.2");
+        program("node", "echo v25.9.0");
         program("npm", "");
         program("micromamba", MICROMAMBA);
 
@@ -135,6 +173,50 @@ final class ToolchainTest {
                 .singleElement()
                 .asString()
                 .contains("nodejs=");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.8.7, true", "3.9.16, true", "3.10.0, false", "4.0.0, false"})
+    void aMavenThatIsTooOldIsReplacedWithoutAPackageManager(String version, boolean replaced)
+            throws Exception {
+        installAllTools();
+        program("mvn", "echo Apache Maven " + version);
+
+        Result result = requireToolchain();
+
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(result.output().contains("PATH=" + home + "/.cache/mortise/maven-3.10."))
+                .as(result.output())
+                .isEqualTo(replaced);
+    }
+
+    @Test
+    void theVersionOfMavenIsReadFromTheNameOfItsJar() throws Exception {
+        installAllTools();
+        program("mvn", "exit 1");
+        environment.put("MORTISE_INSTALL", "no");
+        Path lib = Files.createDirectory(home.resolve("lib"));
+
+        Path jar = Files.createFile(lib.resolve("maven-core-3.9.16.jar"));
+        assertThat(requireToolchain().output()).contains("maven 3.10.", "nothing was installed");
+        Files.move(jar, lib.resolve("maven-core-3.10.0.jar"));
+        assertThat(requireToolchain().status()).isZero();
+    }
+
+    @Test
+    void aMavenArchiveWithAnotherChecksumIsNotUnpacked() throws Exception {
+        installAllTools();
+        Files.delete(home.resolve("bin/mvn"));
+        environment.put("ARCHIVE_SHA512", "0".repeat(128));
+
+        Result result = requireToolchain();
+
+        assertThat(result.status()).isOne();
+        assertThat(result.output()).contains("SHA-512", "cannot install maven=");
+        try (var files = Files.walk(home.resolve(".cache"))) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .allMatch(it -> it.endsWith("install.lock"));
+        }
     }
 
     @Test
@@ -146,7 +228,7 @@ final class ToolchainTest {
         assertThat(result.status()).isOne();
         assertThat(result.output())
                 .hasLineCount(1)
-                .contains("Node.js 18", "micromamba")
+                .contains("Node.js 26", "micromamba")
                 .doesNotContain("JDK");
     }
 
@@ -177,6 +259,6 @@ final class ToolchainTest {
 
         program("micromamba", MICROMAMBA);
         assertThat(requireToolchain().status()).isZero();
-        assertThat(Files.readAllLines(home.resolve("installed"))).hasSize(4);
+        assertThat(Files.readAllLines(home.resolve("installed"))).hasSize(3);
     }
 }

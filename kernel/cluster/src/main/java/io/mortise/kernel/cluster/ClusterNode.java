@@ -432,9 +432,7 @@ public final class ClusterNode implements AutoCloseable {
                         StorageProtocol.CALL,
                         scheduler::execute,
                         request -> StorageProtocol.respond(replicator.metadata(), logs, request));
-        opened.link()
-                .holdConnectionsWhile(
-                        () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());
+        opened.link().holdConnections(self.ready(), () -> replicator.role() == Role.ACTIVE);
         watch(logs, self);
         watching = scheduler.repeat(() -> watch(logs, self), ReplicaMonitor.CHECK_NANOS);
         return opened.entered();

@@ -9,8 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Limits the connections that a broker node is opening to the active node at a time. That node does
- * all handshakes on one thread, so more would only time out and be repeated. Thread-safe.
+ * Limits the connections that a node is opening to the active node at a time. That node does all
+ * handshakes on one thread, so more would only time out and be repeated. Thread-safe.
  */
 final class AttemptSlots {
     /** An attempt that needs a slot. */

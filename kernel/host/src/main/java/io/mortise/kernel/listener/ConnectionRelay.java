@@ -16,7 +16,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
@@ -29,11 +28,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.Base64;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -54,11 +51,10 @@ public final class ConnectionRelay implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelay.class);
 
-    /**
-     * Limits the TLS handshakes that the active node does at a time for one event loop of the
-     * relay, and for all forwarded connections.
-     */
-    private static final int MAX_ATTEMPTS = 4;
+    // The limits of the TLS handshakes that the active node does for this node at a time. They do
+    // not grow with the event loops, because that node's peer link accepts few connections.
+    private static final int MAX_RELAY_ATTEMPTS = 8;
+    private static final int MAX_FORWARD_ATTEMPTS = 4;
 
     private static final long WAIT_SECONDS = 10;
     private static final long ADMIN_WAIT_SECONDS = 3;
@@ -77,10 +73,11 @@ public final class ConnectionRelay implements AutoCloseable {
     private final Listeners listeners;
     private final PluginListeners loops;
     private final AtomicInteger open = new AtomicInteger();
-    private final Map<EventLoop, LoopClients> byLoop = new ConcurrentHashMap<>();
+    private final Set<Client> relayed = ConcurrentHashMap.newKeySet();
+    private final AttemptSlots relayAttempts = new AttemptSlots(MAX_RELAY_ATTEMPTS);
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final Set<ForwardedConnection> forwarded = ConcurrentHashMap.newKeySet();
-    private final AttemptSlots forwardAttempts = new AttemptSlots(MAX_ATTEMPTS);
+    private final AttemptSlots forwardAttempts = new AttemptSlots(MAX_FORWARD_ATTEMPTS);
     private volatile @Nullable RelayTarget target;
     private volatile Map<String, String> greetings = Map.of();
 
@@ -114,7 +111,7 @@ public final class ConnectionRelay implements AutoCloseable {
     /** Sets the active node, or null for none, and closes the connections to any other. */
     public void relayTo(@Nullable RelayTarget active) {
         target = active;
-        byLoop.forEach((loop, each) -> loop.execute(each::targetChanged));
+        relayed.forEach(it -> it.channel.eventLoop().execute(it::targetChanged));
         forwarded.forEach(ForwardedConnection::targetChanged);
     }
 
@@ -257,51 +254,12 @@ public final class ConnectionRelay implements AutoCloseable {
         loops.close();
     }
 
-    /** The clients of one event loop. Confined to that loop. */
-    private final class LoopClients {
-        private final SequencedSet<Client> queued = new LinkedHashSet<>();
-        private final Set<Client> attached = new LinkedHashSet<>();
-        private int attempts;
-
-        void add(Client client) {
-            queued.add(client);
-            connectNext();
-        }
-
-        void remove(Client client) {
-            queued.remove(client);
-            attached.remove(client);
-        }
-
-        void targetChanged() {
-            for (Client client : List.copyOf(attached)) {
-                client.leaveUnless(target);
-            }
-            connectNext();
-        }
-
-        void connectNext() {
-            RelayTarget active = target;
-            while (active != null && attempts < MAX_ATTEMPTS && !queued.isEmpty()) {
-                attempts++;
-                Client next = queued.removeFirst();
-                attached.add(next);
-                next.connect(active);
-            }
-        }
-
-        void attemptEnded() {
-            attempts--;
-            connectNext();
-        }
-    }
-
     /** One client's connection. Its first bytes are held until the active node has accepted it. */
     private final class Client extends HeldBytes implements RelayTarget.Callback {
         private final Channel channel;
         private final List<Endpoint> endpoints;
         private final ReadBuffers buffers;
-        private final LoopClients ofLoop;
+        private final SlotClaim slot;
         private final Future<?> deadline;
         private final ChannelFutureListener onClose;
 
@@ -316,6 +274,9 @@ public final class ConnectionRelay implements AutoCloseable {
         /** Why the last attempt failed, or null if none has. */
         private @Nullable String lastFailure;
 
+        /** True from the request for a slot until its release. */
+        private boolean attempting;
+
         // The current attempt, or the established connection.
         private @Nullable RelayTarget node;
         private @Nullable Channel upstream;
@@ -329,7 +290,7 @@ public final class ConnectionRelay implements AutoCloseable {
             this.channel = channel;
             this.endpoints = endpoints;
             this.buffers = buffers;
-            this.ofLoop = byLoop.computeIfAbsent(channel.eventLoop(), _ -> new LoopClients());
+            this.slot = new SlotClaim(relayAttempts, channel.eventLoop(), this::connect);
             this.deadline =
                     channel.eventLoop()
                             .schedule(
@@ -339,7 +300,8 @@ public final class ConnectionRelay implements AutoCloseable {
             this.onClose =
                     _ -> {
                         deadline.cancel(false);
-                        ofLoop.remove(this);
+                        relayed.remove(this);
+                        slot.cancel();
                     };
             channel.closeFuture().addListener(onClose);
         }
@@ -390,7 +352,10 @@ public final class ConnectionRelay implements AutoCloseable {
                                         admin == null ? new byte[0] : admin.tokenDigest(),
                                         null)
                                 .encode();
-                ofLoop.add(this);
+                if (channel.isOpen()) {
+                    relayed.add(this);
+                    requestAttempt();
+                }
             } catch (IOException | CertificateException invalid) {
                 refuse("its certificate cannot be passed on: " + invalid.getMessage());
             }
@@ -434,7 +399,29 @@ public final class ConnectionRelay implements AutoCloseable {
             }
         }
 
-        void connect(RelayTarget active) {
+        private boolean needsAttempt() {
+            return upstream == null && channel.isActive() && !hasEnded();
+        }
+
+        private void requestAttempt() {
+            if (!attempting && target != null && needsAttempt()) {
+                attempting = true;
+                slot.request();
+            }
+        }
+
+        private void endAttempt() {
+            attempting = false;
+            slot.release();
+            requestAttempt();
+        }
+
+        private void connect() {
+            RelayTarget active = target;
+            if (active == null || !needsAttempt()) {
+                endAttempt();
+                return;
+            }
             node = active;
             Channel created;
             try {
@@ -462,15 +449,15 @@ public final class ConnectionRelay implements AutoCloseable {
                 toNode.pipeline().addFirst(LingeringClose.INSTANCE).addLast(new RelayPipe(channel));
                 passOn(holding, () -> channel.pipeline().addLast(new RelayPipe(toNode)));
             }
-            ofLoop.attemptEnded();
+            endAttempt();
         }
 
         @Override
         public void failed(String why, boolean retriable) {
             lastFailure = node + " does not accept it: " + why;
+            long pauseMillis = Objects.equals(node, target) ? RETRY_MILLIS : 0;
             node = null;
             upstream = null;
-            ofLoop.remove(this);
             if (!retriable) {
                 warn("Cannot relay a connection, because " + lastFailure);
                 refuse(lastFailure);
@@ -478,20 +465,14 @@ public final class ConnectionRelay implements AutoCloseable {
             // The pause keeps the attempt's slot, which limits the rate of attempts.
             var _ =
                     channel.eventLoop()
-                            .schedule(
-                                    () -> {
-                                        if (channel.isActive() && !hasEnded()) {
-                                            ofLoop.add(this);
-                                        }
-                                        ofLoop.attemptEnded();
-                                    },
-                                    RETRY_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+                            .schedule(this::endAttempt, pauseMillis, TimeUnit.MILLISECONDS);
         }
 
-        /** Ends the attempt or the connection if it is to another node or term. */
-        void leaveUnless(@Nullable RelayTarget active) {
-            if (upstream != null && !Objects.equals(node, active)) {
+        /** Begins an attempt, or ends an attempt or a connection to another node or term. */
+        void targetChanged() {
+            if (upstream == null) {
+                requestAttempt();
+            } else if (!Objects.equals(node, target)) {
                 // Bypass the handlers, which would wait for a node that may hang.
                 upstream.unsafe().close(upstream.voidPromise());
             }

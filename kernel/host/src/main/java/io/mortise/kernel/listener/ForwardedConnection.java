@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,22 +22,19 @@ import java.util.function.Supplier;
  * A connection to the active node on which a plugin forwards some of one client's requests.
  * Confined to the client's event loop.
  */
-final class ForwardedConnection implements RelayTarget.Callback, AttemptSlots.Waiter {
+final class ForwardedConnection implements RelayTarget.Callback {
     private static final long RETRY_MILLIS = 100;
     private static final int MAX_RETRIES = 100;
 
     private final Channel client;
     private final Transport transport;
-    private final AttemptSlots slots;
+    private final SlotClaim slot;
     private final Supplier<@Nullable RelayTarget> active;
     private final Consumer<Channel> connected;
     private byte[] header = {};
     private @Nullable RelayTarget node;
     private @Nullable Channel upstream;
     private int retries;
-
-    /** Set by any thread that grants a slot. */
-    private final AtomicBoolean holdsSlot = new AtomicBoolean();
 
     ForwardedConnection(
             Channel client,
@@ -49,7 +44,7 @@ final class ForwardedConnection implements RelayTarget.Callback, AttemptSlots.Wa
             Consumer<Channel> connected) {
         this.client = client;
         this.transport = transport;
-        this.slots = slots;
+        this.slot = new SlotClaim(slots, client.eventLoop(), this::connect);
         this.active = active;
         this.connected = connected;
     }
@@ -58,33 +53,16 @@ final class ForwardedConnection implements RelayTarget.Callback, AttemptSlots.Wa
         try {
             header = about.encode();
             client.closeFuture().addListener(_ -> abandon());
-            slots.request(this);
+            slot.request();
         } catch (IOException | CertificateException invalid) {
             refuse("its identity cannot be passed on: " + invalid.getMessage());
         }
     }
 
-    @Override
-    public boolean granted() {
-        holdsSlot.set(true);
-        try {
-            client.eventLoop().execute(this::connect);
-            return true;
-        } catch (RejectedExecutionException loopEnded) {
-            return !holdsSlot.getAndSet(false);
-        }
-    }
-
-    private void releaseSlot() {
-        if (holdsSlot.getAndSet(false)) {
-            slots.release();
-        }
-    }
-
     /** The event loop may end with the client, and an attempt would then never complete. */
     private void abandon() {
-        slots.cancel(this);
-        releaseSlot();
+        slot.cancel();
+        slot.release();
     }
 
     private void connect() {
@@ -105,7 +83,7 @@ final class ForwardedConnection implements RelayTarget.Callback, AttemptSlots.Wa
 
     @Override
     public void connected() {
-        releaseSlot();
+        slot.release();
         Channel toNode = requireNonNull(upstream);
         connected.accept(toNode);
         closeAfter(toNode, client);
@@ -123,16 +101,13 @@ final class ForwardedConnection implements RelayTarget.Callback, AttemptSlots.Wa
 
     @Override
     public void failed(String why, boolean retriable) {
-        releaseSlot();
+        slot.release();
         upstream = null;
         if (!client.isActive()) {
             return;
         }
         if (retriable && ++retries <= MAX_RETRIES) {
-            var _ =
-                    client.eventLoop()
-                            .schedule(
-                                    () -> slots.request(this), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = client.eventLoop().schedule(slot::request, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             refuse(why);
         }

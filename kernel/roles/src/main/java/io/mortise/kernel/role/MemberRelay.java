@@ -113,6 +113,7 @@ final class MemberRelay implements AutoCloseable {
         this.definitions = new PluginDefinitions(metadata, OWNER);
         this.following = definitions.onChange((_, text) -> stored = text);
         this.checking = scheduler.repeat(this::check, CHECK_NANOS);
+        cluster.replicator().onLeaderChange(this::followLeader);
     }
 
     /** Called before this node's plugins start. They take the open ports over. */
@@ -135,6 +136,7 @@ final class MemberRelay implements AutoCloseable {
         if (closed) {
             return;
         }
+        leaderlessNanos = cluster.group().leader() < 0 ? leaderlessNanos + CHECK_NANOS : 0;
         followLeader();
         String protocols = stored;
         if (active) {
@@ -149,13 +151,15 @@ final class MemberRelay implements AutoCloseable {
     }
 
     /** Clients that were waiting when this node was elected are relayed to the node itself. */
-    private void followLeader() {
+    private synchronized void followLeader() {
+        if (closed) {
+            return;
+        }
         GroupStatus group = cluster.group();
         Member target = cluster.members().roster().find(group.leader());
         int targetId = target == null ? -1 : target.nodeId();
         // A follower forgets the leader while it asks for pre-votes, for example after a pause. If
         // the next heartbeat arrives in the same term, the clients keep their connections.
-        leaderlessNanos = group.leader() < 0 ? leaderlessNanos + CHECK_NANOS : 0;
         if (group.leader() < 0 && group.term() == term && leaderlessNanos <= electionTimeoutNanos) {
             return;
         }

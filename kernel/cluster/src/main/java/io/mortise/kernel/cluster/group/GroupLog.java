@@ -37,6 +37,11 @@ public interface GroupLog extends AutoCloseable {
             // Only a listener that writes checkpoints needs them.
         }
 
+        /** Called on any thread when {@link GroupLog#status} may name another leader, or none. */
+        default void leaderChanged() {
+            // Only a listener that passes clients to the leader needs it.
+        }
+
         /** Called when this member is the leader and has applied all entries of earlier terms. */
         void elected(long term);
 

@@ -85,7 +85,8 @@ public final class PeerLink implements AutoCloseable {
     /** Null while this node serves no clients. */
     private volatile @Nullable RelayIntake intake;
 
-    private volatile BooleanSupplier starting = () -> false;
+    private volatile BooleanSupplier serving = () -> true;
+    private volatile BooleanSupplier leading = () -> false;
 
     private volatile Function<byte[], CompletionStage<byte[]>> administration =
             _ ->
@@ -251,9 +252,14 @@ public final class PeerLink implements AutoCloseable {
         intake = clients;
     }
 
-    /** Sets the condition under which clients and broker nodes wait for this node to start. */
-    public void holdConnectionsWhile(BooleanSupplier condition) {
-        starting = condition;
+    /**
+     * Lets connections wait while this node does not serve, so that no TLS handshake is repeated. A
+     * relay closes its own when another node leads. A broker node must find that node itself, and
+     * so waits only at the leader.
+     */
+    public void holdConnections(BooleanSupplier isServing, BooleanSupplier isLeader) {
+        serving = isServing;
+        leading = isLeader;
     }
 
     /** Sets the handler of {@link FrameKind#ADMIN} requests. It must not block. */
@@ -357,7 +363,8 @@ public final class PeerLink implements AutoCloseable {
                                             exceptionCaught(context, failure);
                                         } else if (answer.response().length == 0
                                                 && retries > 0
-                                                && mayWaitForStart()) {
+                                                && leading.getAsBoolean()
+                                                && mayWait()) {
                                             retryStream(context, request, retries - 1);
                                         } else {
                                             respond(
@@ -370,9 +377,8 @@ public final class PeerLink implements AutoCloseable {
                                     context.executor());
         }
 
-        /** A broker node that waits here is served as soon as this node has started. */
-        private boolean mayWaitForStart() {
-            return starting.getAsBoolean() && hasSpareConnections();
+        private boolean mayWait() {
+            return !serving.getAsBoolean() && hasSpareConnections();
         }
 
         private boolean hasSpareConnections() {
@@ -427,7 +433,7 @@ public final class PeerLink implements AutoCloseable {
                 if (outcome == Outcome.RETRY
                         && retries > 0
                         && context.channel().isActive()
-                        && starting.getAsBoolean()) {
+                        && mayWait()) {
                     var _ =
                             context.executor()
                                     .schedule(

@@ -46,6 +46,12 @@ final class EntrySender extends GrpcLogAppender {
     /** After a request of this size, the next one is sent at once. */
     private static final int LARGE_REQUEST_BYTES = 1 << 20;
 
+    /**
+     * The minimum wait after a round without a request. Once a follower has closed its stream,
+     * Ratis would otherwise spin until the next heartbeat.
+     */
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Wakeup wakeup = new Wakeup();
     private final GrpcServicesImpl grpc;
     private final ReplyOrder replies;
@@ -179,7 +185,8 @@ final class EntrySender extends GrpcLogAppender {
 
         @Override
         public boolean await(long time, TimeUnit unit) throws InterruptedException {
-            boolean signalled = signals.tryAcquire(time, unit);
+            long nanos = Math.max(unit.toNanos(time), lastRequestBytes == 0 ? IDLE_NANOS : 0);
+            boolean signalled = signals.tryAcquire(nanos, TimeUnit.NANOSECONDS);
             if (lastRequestBytes < LARGE_REQUEST_BYTES && sinceSendMillis() < LONE_MILLIS) {
                 collect();
             }

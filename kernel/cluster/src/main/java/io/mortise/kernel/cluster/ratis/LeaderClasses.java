@@ -8,7 +8,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
 
+import java.io.IOException;
+import java.io.Writer;
 import java.util.List;
+import java.util.Properties;
 
 /** Loads the code that Ratis needs between a vote and the new leader's first commit. */
 public final class LeaderClasses {
@@ -29,7 +32,9 @@ public final class LeaderClasses {
     private LeaderClasses() {}
 
     /** Blocks for some tenths of a second. */
-    public static void load() throws ClassNotFoundException {
+    public static void load() throws ClassNotFoundException, IOException {
+        // Ratis stores a vote as properties, whose comment needs the names of all time zones.
+        new Properties().store(Writer.nullWriter(), "");
         // A follower formats its last reply when a leader's stream ends. The first such call builds
         // the descriptors of all messages, which takes longer than the vote.
         var _ =

@@ -14,6 +14,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -194,6 +196,13 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
                 voters.getPeersList().stream()
                         .map(it -> MemberId.parse(it.getId().toStringUtf8()))
                         .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (!detached) {
+            listener.leaderChanged();
+        }
     }
 
     @Override

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Replicates entries among three Raft logs in one process, over TLS on loopback, so that the AOT
- * cache of a training run has the classes of a leader and of its followers.
+ * cache of a training run has the classes of a leader, of its followers and of a handover.
  */
 public final class ReplicationTraining {
     private static final int ELECTION_TIMEOUT_MILLIS = 2_000;
@@ -100,6 +100,7 @@ public final class ReplicationTraining {
         for (Voter voter : voters) {
             voter.awaitApplied(voter.equals(leader) ? 0 : entries);
         }
+        leader.log.transferLeadership(Set.of());
     }
 
     private final class Voter implements GroupLog.Listener {

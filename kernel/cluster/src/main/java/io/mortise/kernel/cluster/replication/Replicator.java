@@ -139,6 +139,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile Map<String, String> fullEngines = Map.of();
     private volatile LongConsumer commitListener = _ -> {};
     private volatile Runnable damageListener = () -> {};
+    private volatile Runnable leaderListener = () -> {};
     private volatile @Nullable ReplicaCopy copy;
 
     /** The problem of a log that must be copied before this node can join, or null. */
@@ -415,6 +416,11 @@ public final class Replicator implements Replication, AutoCloseable {
     /** Sets the listener for {@link #damaged}, which must call {@link #failed} to stop a leader. */
     public void onDamage(Runnable handler) {
         damageListener = handler;
+    }
+
+    /** Sets the task that runs on the scheduler when {@link #status} may name another leader. */
+    public void onLeaderChange(Runnable handler) {
+        leaderListener = handler;
     }
 
     /** Sets the message with which clients' records are refused, or null if no disk is full. */
@@ -705,6 +711,11 @@ public final class Replicator implements Replication, AutoCloseable {
                 threads.accept(created);
                 listener.elected(term);
             }
+        }
+
+        @Override
+        public void leaderChanged() {
+            scheduler.execute(leaderListener);
         }
 
         @Override

@@ -214,6 +214,32 @@ final class PeerLinkTest {
     }
 
     @Test
+    void aRelayedClientWaitsAtANodeThatDoesNotServeYet() throws Exception {
+        var checks = new AtomicInteger();
+        echo(port, null, LONG).holdConnections(() -> checks.incrementAndGet() > 3, () -> false);
+
+        assertThat(relay().outcome()).isEqualTo(RelayResponse.Outcome.RETRY);
+        assertThat(checks).hasValue(4);
+    }
+
+    @Test
+    void relayedClientsThatWaitLeaveConnectionsForOtherRequests() throws Exception {
+        var checks = new AtomicInteger();
+        echo(port, null, LONG).holdConnections(() -> checks.incrementAndGet() < 0, () -> true);
+        for (int i = 0; i < PeerLink.MAX_CONNECTIONS / 2; i++) {
+            assertThat(send("").getInputStream().readNBytes(5)).hasSize(5);
+        }
+
+        assertThat(relay().outcome()).isEqualTo(RelayResponse.Outcome.RETRY);
+        assertThat(checks).hasValue(1);
+    }
+
+    private RelayResponse relay() throws Exception {
+        return RelayResponse.decode(
+                client(null).request(FrameKind.RELAY, new byte[0]).toCompletableFuture().get());
+    }
+
+    @Test
     void requestTimesOutIfThePeerIsSilent() throws Exception {
         opened.add(new ServerSocket(port, 1, LOOPBACK));
         PeerClient client =

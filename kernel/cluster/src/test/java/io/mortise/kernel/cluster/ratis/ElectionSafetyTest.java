@@ -24,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -136,6 +137,21 @@ final class ElectionSafetyTest {
         TimeUnit.MILLISECONDS.sleep(5 * ELECTION_TIMEOUT_MILLIS);
 
         assertThat(follower.log().status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void everyMemberIsToldOfTheLeaderAfterAHandover() {
+        TestMember first = leader();
+        first.log().transferLeadership(Set.of());
+
+        Await.until(
+                "the status named the new leader when each member was told",
+                () ->
+                        nodes.stream()
+                                .filter(it -> it.elected && !it.equals(first))
+                                .map(it -> it.member.nodeId())
+                                .anyMatch(
+                                        id -> running().allMatch(it -> it.announcedLeader == id)));
     }
 
     @Test

@@ -48,6 +48,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
     volatile boolean refusesEntries;
     volatile boolean elected;
     volatile boolean ended;
+    volatile int announcedLeader = -1;
     volatile boolean behind;
     volatile Position position = Position.NONE;
 
@@ -61,7 +62,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
     private final List<Member> members;
     private final int electionTimeoutMillis;
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("ratis-test");
-    private @Nullable RatisGroupLog log;
+    private volatile @Nullable RatisGroupLog log;
 
     TestMember(Path directory, List<Member> members, int nodeId, int electionTimeoutMillis) {
         this.root = directory.resolve("node" + nodeId);
@@ -169,6 +170,14 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
     @Override
     public void votersCommitted(Set<MemberId> committed) {
         voters = committed;
+    }
+
+    @Override
+    public void leaderChanged() {
+        RatisGroupLog running = log;
+        if (running != null) {
+            announcedLeader = running.status().leader();
+        }
     }
 
     @Override

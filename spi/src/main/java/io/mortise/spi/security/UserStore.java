@@ -57,7 +57,8 @@ public interface UserStore {
 
     /**
      * Adds, changes or removes a user based on the user's current credential. The stage completes
-     * when the change is committed, and fails as that of {@link #put} does.
+     * when the change is committed, and fails as that of {@link #put} does. A user is removed with
+     * its rules, as by {@link #remove}.
      *
      * @param change maps the current credential to the new one, where null means that the user does
      *     not exist. It is called on the metadata thread, possibly more than once. If it throws a

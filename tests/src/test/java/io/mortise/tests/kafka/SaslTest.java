@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -433,5 +434,25 @@ class SaslTest {
                 .hasCauseInstanceOf(UnacceptableCredentialException.class)
                 .hasMessageContaining("must differ from the password");
         assertThat(topics(broker.as(SHA_256, "signer", "signer-secret"))).contains("t");
+    }
+
+    @Test
+    void deletingTheLastMechanismLeavesNoRightToTheNextUserOfTheName() throws Exception {
+        alter(keys("dora", 4096, "first"));
+        broker.command("user role dora reader");
+        var sha512 = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+
+        alter(
+                new UserScramCredentialDeletion("dora", ScramMechanism.SCRAM_SHA_256),
+                new UserScramCredentialUpsertion("dora", sha512, "rotated"));
+        assertThat(topics(broker.as(SHA_512, "dora", "rotated"))).contains("t");
+
+        alter(new UserScramCredentialDeletion("dora", ScramMechanism.SCRAM_SHA_512));
+        alter(keys("dora", 4096, "successor"));
+        assertThat(topics(broker.as(SHA_256, "dora", "successor"))).isEmpty();
+    }
+
+    private void alter(UserScramCredentialAlteration... alterations) throws Exception {
+        root.alterUserScramCredentials(List.of(alterations)).all().get();
     }
 }

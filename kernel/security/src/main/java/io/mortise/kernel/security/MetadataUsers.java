@@ -140,10 +140,9 @@ public final class MetadataUsers implements UserStore {
             if (Objects.equals(was, next)) {
                 return Change.of(List.of());
             }
-            return Change.of(
-                    next == null
-                            ? removal(image, new Principal(tenant, name, false))
-                            : storing(image, new StoredUser(tenant, name, next.text())));
+            return next == null
+                    ? removing(tenant, name, false).decide(image)
+                    : Change.of(storing(image, new StoredUser(tenant, name, next.text())));
         };
     }
 

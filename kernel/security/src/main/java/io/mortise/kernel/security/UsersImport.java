@@ -205,8 +205,7 @@ public final class UsersImport {
         addRules(missingRules, Effect.DENY);
         removeRules(changes.removedRules(), Effect.ALLOW);
         storeUsers(changes.updatedUsers());
-        changes.removedUsers()
-                .forEach(it -> Stages.join(users.update(it.tenant(), it.name(), _ -> null)));
+        changes.removedUsers().forEach(this::remove);
         addRules(missingRules, Effect.ALLOW);
         removeRules(changes.removedRules(), Effect.DENY);
         removeRules(List.of(PLACEHOLDER), Effect.DENY);
@@ -220,6 +219,15 @@ public final class UsersImport {
                 "Removed {}, which is not in users.yaml",
                 changes.removedRules(),
                 UsersImport::describe);
+    }
+
+    /** Removes only the user, because the import decides which of its rules stay. */
+    private void remove(Principal user) {
+        if (users.find(user.tenant(), user.name()) != null) {
+            Metadata.Decision<Void> removal =
+                    MetadataUsers.removing(user.tenant(), user.name(), true);
+            Stages.join(metadata.change(AccessInvariants.keepingClosed(removal)));
+        }
     }
 
     private void storeUsers(List<UserUpdate> updates) {

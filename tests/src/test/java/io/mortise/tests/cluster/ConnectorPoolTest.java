@@ -36,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -285,6 +286,48 @@ class ConnectorPoolTest {
             pool.run("user", "role", "ann", "operator");
             cluster.await("the record", () -> received.contains(secret));
         }
+    }
+
+    @Test
+    void aSourceWritesNoRecordAfterItsAuthorHasLostTheRight() throws Exception {
+        int index = addNode();
+        pool.run("topic", "create", "rows", "--partitions", "1");
+        pool.create(
+                "source",
+                "connector-jdbc",
+                "rows",
+                "type=source",
+                "connection.url=" + postgres.url(),
+                "connection.user=" + postgres.user(),
+                "table.whitelist=orders",
+                "incrementing.column.name=id",
+                "topic=rows",
+                "poll.interval.ms=10",
+                "timestamp.delay.interval.ms=0");
+        adoptAsOperator("source");
+        List<String> expected = new ArrayList<>();
+        for (int round = 0; round < 4; round++) {
+            awaitNodes("source", List.of(pool.idOf(index))::equals);
+            // A suspended node finds the row together with the command to stop.
+            cluster.suspend(index);
+            pool.run("user", "role", "ann", "none");
+            postgres.execute("INSERT INTO orders VALUES (%d)".formatted(round));
+            cluster.resume(index);
+            pool.awaitStatus("source", "has lost a right");
+            assertThat(values("rows")).isEqualTo(expected);
+
+            pool.run("user", "role", "ann", "operator");
+            expected.add("{\"id\":%d}".formatted(round));
+            cluster.await("the row", () -> values("rows").size() >= expected.size());
+            assertThat(values("rows")).isEqualTo(expected);
+        }
+    }
+
+    private List<String> values(String topic) throws InterruptedException {
+        return pool.run("consume", topic, "--from-beginning", "--format", "value")
+                .lines()
+                .filter(it -> it.startsWith("{"))
+                .toList();
     }
 
     /** Makes the new user {@code ann} the author of a connector. */

@@ -6,15 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.CapturedLog;
+import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.tenants.Account.Device;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Connectors and dead letter routes stop when their authors lose a right or are deleted. */
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Connectors, links and dead letter routes stop when their authors lose a right or are deleted. */
 @Tag("system")
 class AuthorsTest extends DenialFixture {
     private final Account root = new Account("root", "default");
@@ -52,11 +64,16 @@ class AuthorsTest extends DenialFixture {
         Await.until(text + " in " + path, () -> get(root, path).contains(text));
     }
 
+    private void assertRestartFails(String name, String cause) throws Exception {
+        await("/connectors/" + name, cause);
+        assertThat(call(root, 200, "POST", "/connectors/" + name + "/restart", ""))
+                .contains("FAILED", cause);
+    }
+
     private void assertStaysFailed(String name, String cause) throws Exception {
         await("/connectors/" + name, cause);
         send(name, "after");
-        assertThat(call(root, 200, "POST", "/connectors/" + name + "/restart", ""))
-                .contains("FAILED", cause);
+        assertRestartFails(name, cause);
         assertThat(get(root, "/messages?topic=out-" + name)).doesNotContain("after");
     }
 
@@ -93,6 +110,83 @@ class AuthorsTest extends DenialFixture {
         command(0, "connector update tom --adopt");
         await("/messages?topic=out-tom", "after");
         assertThat(get(root, "/connectors/tom")).contains("\"author\":\"(owner)");
+    }
+
+    @Test
+    void aLinkCopiesNoRecordTopicOrOffsetWhileItsAuthorLacksARight(@TempDir Path folder)
+            throws Exception {
+        Path plugin =
+                Shipped.jars("connectors").stream()
+                        .filter(
+                                it ->
+                                        it.toString().contains("mortise-connector-kafka-")
+                                                && !it.toString().contains("kafka-connect"))
+                        .findFirst()
+                        .orElseThrow();
+        command(0, "plugin install " + plugin);
+        Account lea = new Account("lea", "default").create(broker, "operator");
+        try (EmbeddedBroker source =
+                        EmbeddedBroker.builder(folder)
+                                .plugins("storage-segment", "protocol-kafka")
+                                .start();
+                Admin there =
+                        Admin.create(
+                                Map.of("bootstrap.servers", "127.0.0.1:" + source.port("kafka")));
+                Admin here = Admin.create(root.kafka(broker, "PLAIN"))) {
+            fill(source, "far-old", "before");
+            call(
+                    lea,
+                    200,
+                    "POST",
+                    "/connectors",
+                    "{'name': 'lea', 'plugin': 'connector-kafka', 'settings': {'type': 'link', 'bootstrap.servers': '127.0.0.1:%d', 'source.topics.pattern': 'far-.*', 'source.groups': 'billing'}}"
+                            .formatted(source.port("kafka")));
+            await("/topics", "far-old");
+            await("/messages?topic=far-old", "before");
+
+            call(root, 200, "PUT", "/users/lea", "{'role': null}");
+            fill(source, "far-old", "after");
+            fill(source, "far-new", "after");
+            there.alterConsumerGroupOffsets(
+                            "billing",
+                            Map.of(new TopicPartition("far-old", 0), new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+
+            assertRestartFails("lea", "user 'lea', has lost a right");
+            assertThat(get(root, "/messages?topic=far-old")).doesNotContain("after");
+            assertThat(get(root, "/topics")).doesNotContain("far-new");
+            assertThat(hasOffsets(here, "billing")).isFalse();
+
+            call(root, 200, "PUT", "/users/lea", "{'role': 'operator'}");
+            await("/topics", "far-new");
+            await("/messages?topic=far-old", "after");
+            Await.until("the group's offset", () -> hasOffsets(here, "billing"));
+
+            command(0, "user delete lea");
+            lea.create(broker, "operator");
+            fill(source, "far-old", "orphaned");
+            assertRestartFails("lea", "user 'lea', has been deleted");
+            assertThat(get(root, "/messages?topic=far-old")).doesNotContain("orphaned");
+        }
+    }
+
+    private static void fill(EmbeddedBroker source, String topic, String value) throws Exception {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", "127.0.0.1:" + source.port("kafka"));
+        try (var producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
+        }
+    }
+
+    private static boolean hasOffsets(Admin admin, String group) {
+        return !admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .isEmpty();
     }
 
     @Test

@@ -265,7 +265,7 @@ final class ConnectorKind implements Kind {
                 .filter(
                         it ->
                                 it.getValue().asText().equals(HIDDEN)
-                                        || !SecretMask.secretsIn(it.getValue().asText()).isEmpty())
+                                        || SecretMask.hasMaskedPart(it.getValue().asText()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

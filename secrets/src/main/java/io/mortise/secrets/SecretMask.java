@@ -73,6 +73,12 @@ public final class SecretMask {
                     "(?is)(?:^|[,=])\\s*\"?%2$s(?:%1$s|(?!,\\s*%2$s)[^/?#])*+([/?](?:(?!,\\s*%2$s).)++)"
                             .formatted(REFERENCE, "(?:https?|wss?)://"));
 
+    /** Matches a URL of the web inside other text. The group is its path and query. */
+    private static final Pattern EMBEDDED_URL =
+            Pattern.compile(
+                    "(?i)(?:https?|wss?)://(?:%1$s|[^/?#\\s\"',])*+([/?](?:%1$s|[^\\s\"',;<>()])++)"
+                            .formatted(REFERENCE));
+
     private static final Pattern RESOLVED_REFERENCE = Pattern.compile("\\$\\{[a-z]+:");
 
     private SecretMask() {}
@@ -100,34 +106,57 @@ public final class SecretMask {
     }
 
     /**
-     * Returns the path and query of each URL of the web in a setting, unless they contain a
-     * reference. Any part of them can be a secret, even a word.
+     * Returns the path and query of each URL of the web in a setting. Any part of them can be a
+     * secret, even a word.
      */
     public static List<String> requestTargets(String setting) {
         return targets(setting).stream().map(it -> setting.substring(it.start, it.end)).toList();
     }
 
-    /** Like {@link #mask}, and also masks the whole {@link #requestTargets}. */
+    /** Like {@link #mask}, and also masks the {@link #requestTargets}, except for references. */
     public static String maskSetting(String setting) {
         StringBuilder masked = new StringBuilder(setting);
-        targets(setting).reversed().forEach(it -> masked.replace(it.start, it.end, "/" + HIDDEN));
+        for (Span target : targets(setting).reversed()) {
+            masked.replace(
+                    target.start,
+                    target.end,
+                    maskTarget(setting.substring(target.start, target.end)));
+        }
         return mask(masked.toString());
     }
 
+    /** Returns true if a setting has {@link #HIDDEN} where {@link #maskSetting} would put it. */
+    public static boolean hasMaskedPart(String setting) {
+        return secretsIn(setting).contains(HIDDEN)
+                || requestTargets(setting).stream()
+                        .flatMap(it -> SEGMENT.matcher(it).results())
+                        .anyMatch(it -> it.group().equals(HIDDEN));
+    }
+
+    private static String maskTarget(String target) {
+        if (!RESOLVED_REFERENCE.matcher(target).find()) {
+            return "/" + HIDDEN;
+        }
+        return SEGMENT.matcher(target)
+                .replaceAll(it -> SecretSyntax.isReference(it.group()) ? "$0" : HIDDEN);
+    }
+
     private static List<Span> targets(String setting) {
-        return SETTING_URL
-                .matcher(setting)
-                .results()
-                .filter(it -> !RESOLVED_REFERENCE.matcher(it.group(1)).find())
-                .map(it -> new Span(it.start(1), it.end(1)))
-                .toList();
+        return merged(
+                Stream.of(SETTING_URL, EMBEDDED_URL)
+                        .flatMap(it -> it.matcher(setting).results())
+                        .map(it -> new Span(it.start(1), it.end(1))));
     }
 
     /** Returns the secrets in the order of the text. They do not overlap. */
     private static List<Span> spans(String text) {
+        return merged(Stream.concat(namedSecrets(text), tokens(text)));
+    }
+
+    /** Sorts spans, and joins those that overlap. */
+    private static List<Span> merged(Stream<Span> spans) {
         List<Span> merged = new ArrayList<>();
-        Stream.concat(namedSecrets(text), tokens(text))
-                .sorted(Comparator.comparingInt(Span::start))
+        spans.sorted(Comparator.comparingInt(Span::start))
                 .forEachOrdered(
                         next -> {
                             if (merged.isEmpty() || merged.getLast().end <= next.start) {

@@ -4,6 +4,7 @@ package io.mortise.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +84,11 @@ final class SecretMaskTest {
                 "https://ntfy.example/correct-horse | https://ntfy.example/***",
                 "http://a:b@${env:HOST}?room=blue | http://a:***@${env:HOST}/***",
                 "wss://host/correct/horse | wss://host/***",
+                "http://host/horse/${file:hooks/a} | http://host/***/${file:hooks/a}",
+                "http://host/horse?token=${env:T} | http://host/***?***=${env:T}",
+                "http://host/horse${env:T}/send | http://host/***/***",
+                "SELECT id, 'https://shop/horse' AS link | SELECT id, 'https://shop/***' AS link",
+                "see http://a/horse?to=http://b/c | see http://a/***",
                 "http://a:1/horse, http://b:2,https://c/x,y | http://a:1/***,"
                         + " http://b:2,https://c/***",
                 "slack:alerts?webhookUrl=https://host/horse |"
@@ -91,6 +97,16 @@ final class SecretMaskTest {
     void masksTheWholeTargetOfEachUrlInASetting(String setting, String masked) {
         assertThat(SecretMask.maskSetting(setting)).isEqualTo(masked);
         assertThat(SecretMask.secretsIn(masked)).containsOnly("***");
+        assertThat(SecretMask.hasMaskedPart(masked)).isTrue();
+        assertThat(SecretMask.hasMaskedPart(setting)).isFalse();
+    }
+
+    @Test
+    void recognizesAMaskThatFollowsAUrlWithoutAPath() {
+        String masked = SecretMask.maskSetting("SELECT * FROM t WHERE a=\"http://host\" AND b/2>1");
+
+        assertThat(masked).endsWith("***");
+        assertThat(SecretMask.hasMaskedPart(masked)).isTrue();
     }
 
     @ParameterizedTest
@@ -99,9 +115,9 @@ final class SecretMaskTest {
                 "http://host:80",
                 "http://host/",
                 "http://a:9200,http://b:9200/",
-                "http://host/in/${file:hooks/a}",
+                "http://host/${file:hooks/a}",
                 "${env:URL}",
-                "SELECT id, 'https://shop/orders' AS link FROM orders"
+                "SELECT id, 'https://shop/' AS link FROM orders"
             })
     void leavesASettingWithoutAWrittenTarget(String setting) {
         assertThat(SecretMask.maskSetting(setting)).isEqualTo(setting);

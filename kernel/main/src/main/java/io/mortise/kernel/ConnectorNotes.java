@@ -57,7 +57,7 @@ final class ConnectorNotes {
                                 notes.add(
                                         "will be refused if %s is a secret, because its value is a placeholder"
                                                 .formatted(name));
-                            } else if (SecretMask.secretsIn(value).contains(SecretMask.HIDDEN)) {
+                            } else if (SecretMask.hasMaskedPart(value)) {
                                 notes.add(
                                         "will be refused, because %s contains a masked secret"
                                                 .formatted(name));

@@ -212,6 +212,9 @@ topics: [{name: t}]
 connectors:
   - {name: db, plugin: connector-jdbc, topics: [t], paused: true, settings: {pk.fields: id,
      connection.url: 'jdbc:postgresql://localhost/db?password=hunter2', connection.password: hunter2}}
+  - {name: rows, plugin: connector-jdbc, topics: [t], paused: true, settings: {type: source, topic: t,
+     connection.url: 'jdbc:postgresql://localhost/db', incrementing.column.name: id,
+     query: "SELECT id, 'https://shop/correct-horse' AS link FROM orders"}}
   - {name: hook, plugin: connector-http, topics: [t], paused: true, settings: {url: '%s',
      header.api-key: hunter2, header.x-team: hunter2, content.type: text/blue}}
 """

@@ -206,8 +206,7 @@ public final class ConnectorSettings {
         for (String name : new TreeSet<>(given.keySet())) {
             String value = given.getOrDefault(name, "");
             Setting declared = names.exact(name);
-            if ((names.isSecret(name) && HIDDEN.equals(value))
-                    || SecretMask.secretsIn(value).contains(HIDDEN)) {
+            if ((names.isSecret(name) && HIDDEN.equals(value)) || SecretMask.hasMaskedPart(value)) {
                 faults.add(new SettingFault(name, STARS));
             } else if (declared != null
                     && declared.secret()
@@ -239,12 +238,14 @@ public final class ConnectorSettings {
     private static Redaction redaction(
             SettingNames names, Map<String, String> given, SecretReferences.Resolved resolved) {
         Map<String, String> shown = new HashMap<>();
-        for (String value : given.values()) {
-            for (String target : SecretMask.requestTargets(value)) {
-                shown.put(value, SecretMask.maskSetting(value));
-                shown.put(target, "/" + HIDDEN);
-            }
-        }
+        given.forEach(
+                (name, written) -> {
+                    if (!SecretMask.requestTargets(written).isEmpty()) {
+                        String value = resolved.values().getOrDefault(name, written);
+                        shown.put(value, SecretMask.maskSetting(written));
+                        SecretMask.requestTargets(value).forEach(it -> shown.put(it, "/" + HIDDEN));
+                    }
+                });
         for (Map.Entry<String, String> setting : resolved.values().entrySet()) {
             if (names.isSecret(setting.getKey())) {
                 shown.put(setting.getValue(), HIDDEN);

@@ -16,6 +16,7 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PresentPlugins;
 import io.mortise.kernel.runtime.Heap;
 import io.mortise.kernel.runtime.SystemClock;
+import io.mortise.kernel.security.SigningSecretGuard;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
@@ -318,7 +319,8 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public List<String> check() {
             BrokerOptions options = options();
-            options.checkUsersFile(options.users());
+            UsersFile usersFile = options.users();
+            options.checkUsersFile(usersFile);
             var connectorSecrets = new ConnectorSecrets(options);
             connectorSecrets.requireHidden();
             BrokerConfig checked = options.config();
@@ -336,6 +338,9 @@ public final class EmbeddedBroker implements AutoCloseable {
             notes.addAll(present.check(checked));
             notes.addAll(present.unloadable(options.offeredBundles()));
             notes.addAll(connectorSecrets.notes());
+            if (usersFile != null) {
+                notes.addAll(SigningSecretGuard.checkBeforeStart(usersFile));
+            }
             return notes;
         }
 

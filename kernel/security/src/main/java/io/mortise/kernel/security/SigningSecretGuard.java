@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage;
@@ -14,10 +15,10 @@ import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.security.ScramKeys;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -129,11 +130,42 @@ public final class SigningSecretGuard {
 
     private boolean signsWithPassword(StoredCredential credential) {
         byte[] secret = Objects.requireNonNull(credential.signingSecret()).getBytes(UTF_8);
-        for (ScramKeys keys : credential.scram()) {
-            if (keys.matchesPassword(secret)) {
-                return true;
+        return signsWithScramPassword(credential)
+                || (!credential.hash().isEmpty() && chain.isPasswordOf(secret, credential.hash()));
+    }
+
+    /** Returns true if the signing secret is the password of one of the SCRAM keys. */
+    public static boolean signsWithScramPassword(StoredCredential credential) {
+        String secret = credential.signingSecret();
+        return secret != null
+                && credential.scram().stream()
+                        .anyMatch(it -> it.matchesPassword(secret.getBytes(UTF_8)));
+    }
+
+    /**
+     * Checks the credentials of users.yaml while no authenticator runs, and throws the {@link
+     * #refusal} for one that needs it.
+     *
+     * @return a sentence for each user who has only a hash, which only an authenticator can compare
+     */
+    public static List<String> checkBeforeStart(UsersFile file) {
+        List<String> notes = new ArrayList<>();
+        for (UsersFile.NewUser user : file.users()) {
+            String text = user.credential();
+            if (text == null) {
+                continue;
+            }
+            StoredCredential credential =
+                    StoredCredential.parse(text)
+                            .withSigningSecret(UsersFileDifferences.signingSecret(user));
+            if (signsWithScramPassword(credential)) {
+                throw refusal(user.name());
+            } else if (hasBoth(credential) && credential.scram().isEmpty()) {
+                notes.add(
+                        "the hash of user '%s' in users.yaml is compared with its signing secret only at the start, which fails if that secret is the password"
+                                .formatted(user.name()));
             }
         }
-        return !credential.hash().isEmpty() && chain.isPasswordOf(secret, credential.hash());
+        return notes;
     }
 }

@@ -5,6 +5,7 @@ package io.mortise.cli;
 import io.mortise.manifest.InvalidManifestException;
 import io.mortise.manifest.Manifest;
 import io.mortise.manifest.SecretResolver;
+import io.mortise.secrets.FileExposure;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +146,9 @@ final class ManifestFiles {
                     }
                     case "file" -> {
                         try {
-                            yield text(Path.of(source).resolveSibling(name));
+                            Path file = Path.of(source).resolveSibling(name);
+                            FileExposure.requirePrivate(file);
+                            yield text(file);
                         } catch (CommandFailure | InvalidPathException unreadable) {
                             throw new IOException(unreadable.getMessage(), unreadable);
                         }

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The syntax of secrets, which the broker's files, its connectors and manifests share. This package
- * reads neither files nor the environment: each caller supplies what its references may reach.
+ * The rules for secrets that the broker's files, its connectors and manifests share. This package
+ * reads no secret itself: each caller supplies what its references may reach.
  */
 @NullMarked
 package io.mortise.secrets;

@@ -78,8 +78,11 @@ final class ArchitectureTest {
                                     "io.mortise.connector.kafka.PemStores",
                                     "io.mortise.connector.pulsar.TrustFile")
                             ::contains,
-                    "reads the files that the secret references of connectors name (ADR 114)",
-                    "io.mortise.kernel.connector.settings.ConfinedFiles"::equals,
+                    "reads or checks the files that hold secrets (ADR 114)",
+                    Set.of(
+                                    "io.mortise.kernel.connector.settings.ConfinedFiles",
+                                    "io.mortise.secrets.FileExposure")
+                            ::contains,
                     "files are the other system",
                     in("io.mortise.connector.file").or(in("io.mortise.storage.directory")),
                     "reads conf/ and sets the signal handler before there is a broker",

@@ -103,6 +103,7 @@ record Room(String folder, String root, List<String> mayUse) {
                         "cli",
                         "io.mortise.cli",
                         List.of(
+                                SECRETS,
                                 "io.mortise.manifest.",
                                 "picocli.",
                                 "org.yaml.snakeyaml.reader.",

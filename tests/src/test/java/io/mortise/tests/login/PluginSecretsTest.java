@@ -7,7 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.tests.amqp.ForeignProgram;
 import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -46,10 +52,12 @@ final class PluginSecretsTest {
     }
 
     private List<String> check(ConfigDirectory conf) throws Exception {
-        return EmbeddedBroker.builder(folder.resolve("data"))
-                .bundles(Shipped.home().resolve("plugins"))
-                .config(conf)
-                .check();
+        var builder =
+                EmbeddedBroker.builder(folder.resolve("data"))
+                        .bundles(Shipped.home().resolve("plugins"))
+                        .config(conf);
+        UsersFile users = conf.users();
+        return (users == null ? builder : builder.users(users)).check();
     }
 
     @Test
@@ -117,12 +125,71 @@ final class PluginSecretsTest {
         var files = new ConfinedFiles(List.of(secrets));
 
         assertThat(check(new ConfigDirectory(folder)))
-                .anyMatch(it -> it.contains("chmod o-rwx " + secrets));
+                .anyMatch(
+                        it ->
+                                it.contains("chmod o-rwx " + secrets)
+                                        && it.contains(secrets.resolve("pin").toString()));
         assertThatThrownBy(() -> files.read("pin")).hasMessageContaining("chmod o-rwx");
 
         chmod(secrets, "rwxr-x---");
         assertThat(check(new ConfigDirectory(folder))).noneMatch(it -> it.contains("chmod"));
         assertThat(files.read("pin")).asString().isEqualTo("pin");
+    }
+
+    @Test
+    void aPrivateKeyThatEveryUserCanReadIsRefused() throws Exception {
+        Path key = folder.resolve("node.key");
+        Path certificate = folder.resolve("node.crt");
+        String openssl =
+                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj"
+                        + " /CN=node -keyout node.key -out node.crt";
+        ForeignProgram.run(folder, "", openssl.split(" "));
+        Files.writeString(key, Files.readString(key) + Files.readString(certificate));
+        chmod(certificate, "rw-r--r--");
+        chmod(folder, "rwxr-xr-x");
+        Map<String, String> configs =
+                Map.of(
+                        "listeners.mqtt.tls.key",
+                        "listeners: {mqtt: {tls: {certificate: '%s', key: '%s'}}}"
+                                .formatted(certificate, key),
+                        "cluster.key",
+                        "{nodeId: 1, cluster: {key: node.key, peers: [1@127.0.0.1:7001,"
+                                + " 2@127.0.0.1:7003, 3@127.0.0.1:7005]}}");
+
+        for (Map.Entry<String, String> config : configs.entrySet()) {
+            Files.writeString(folder.resolve("mortise.yaml"), config.getValue());
+            chmod(key, "rw-r--r--");
+            assertThatThrownBy(() -> check(new ConfigDirectory(folder)))
+                    .hasMessageContainingAll(config.getKey(), "chmod o-rwx " + key);
+
+            chmod(key, "rw-r-----");
+            check(new ConfigDirectory(folder));
+        }
+    }
+
+    @Test
+    void aCredentialWhosePasswordIsTheSigningSecretIsRefused() throws Exception {
+        ScramKeys keys =
+                ScramKeys.ofPassword(
+                        ScramMechanism.SHA_256,
+                        4_096,
+                        new byte[16],
+                        "pin".getBytes(StandardCharsets.UTF_8));
+        String credential = new StoredCredential("", List.of(keys), null).text();
+
+        assertThat(checkUser(credential, "other")).noneMatch(it -> it.contains("'ann'"));
+        assertThatThrownBy(() -> checkUser(credential, "pin"))
+                .hasMessageContainingAll("'ann'", "must differ from the password");
+        assertThat(checkUser("pbkdf2-sha512$1000$MDEy$MDEy", "pin"))
+                .anyMatch(it -> it.contains("the hash of user 'ann'"));
+    }
+
+    private List<String> checkUser(String credential, String signingSecret) throws Exception {
+        Files.writeString(
+                folder.resolve("users.yaml"),
+                "users: [{name: ann, credential: '%s', signingSecret: %s}]"
+                        .formatted(credential, signingSecret));
+        return check(new ConfigDirectory(folder));
     }
 
     private static void chmod(Path file, String mode) throws Exception {

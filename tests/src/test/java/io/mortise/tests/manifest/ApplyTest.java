@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 
@@ -384,6 +385,25 @@ final class ApplyTest {
 
         assertThat(broker.run(command).ok()).isEqualTo(NO_CHANGES);
         MqttUser.connect(broker.port("mqtt"), "u", "u@files", "hunter2").close();
+    }
+
+    @Test
+    void aSecretFileThatEveryUserCanReadIsRefused(@TempDir Path open) throws IOException {
+        createTenant("modes");
+        Path password = Files.writeString(open.resolve("password"), "hunter2");
+        Path manifest =
+                Files.writeString(
+                        open.resolve("users.yaml"),
+                        "users: [{name: u@modes, password: '${file:password}'}]");
+        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-r--r--"));
+        String command = "apply --tenant modes " + manifest;
+
+        assertThat(broker.run(command).exits(2).err()).contains("chmod o-rwx " + password);
+
+        Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-r-----"));
+        broker.run(command).ok();
+        MqttUser.connect(broker.port("mqtt"), "u", "u@modes", "hunter2").close();
     }
 
     @Test

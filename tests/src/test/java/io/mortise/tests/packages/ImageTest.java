@@ -211,7 +211,7 @@ final class ImageTest {
                 """);
         Command.shell(
                 "cd \"$1\"; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost"
-                        + " -keyout server.key -out server.crt; chmod 644 server.key",
+                        + " -keyout server.key -out server.crt; chown 10001 server.key",
                 image.root().resolve("etc/mortise"));
         try (Guest guest =
                 image.run(

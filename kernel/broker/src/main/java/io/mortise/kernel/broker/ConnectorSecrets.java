@@ -7,7 +7,7 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.FirstAdministrator;
 import io.mortise.kernel.config.ListenerConfig;
-import io.mortise.kernel.runtime.FileExposure;
+import io.mortise.secrets.FileExposure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -86,14 +86,16 @@ record ConnectorSecrets(BrokerOptions options) {
         }
     }
 
-    /** Returns a sentence for each directory with a file that connectors will be refused. */
+    /** Returns a sentence for each file that connectors will be refused. */
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         for (Path directory : options.secretDirectories()) {
             try {
-                if (FileExposure.hasWorldReadableFile(directory)) {
+                for (Path file : FileExposure.worldReadableFiles(directory)) {
                     notes.add(
-                            "connectors will be refused files, because "
+                            "connectors will be refused "
+                                    + file
+                                    + ", because "
                                     + FileExposure.remedy(directory));
                 }
             } catch (IOException e) {

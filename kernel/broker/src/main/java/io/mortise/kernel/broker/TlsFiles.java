@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.listener.ListenerSettings.Pem;
 import io.mortise.kernel.runtime.WholeFile;
+import io.mortise.secrets.FileExposure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -30,8 +31,19 @@ final class TlsFiles implements Supplier<Pem> {
         String clients = tls.clients();
         return new Pem(
                 text(tls.certificate(), "certificate"),
-                text(tls.key(), "key"),
+                privateKey(),
                 clients == null ? null : text(clients, "clients"));
+    }
+
+    private String privateKey() {
+        try {
+            FileExposure.requirePrivate(paths.resolve(tls.key()));
+        } catch (IOException exposed) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "listeners.%s.tls.key: %s".formatted(listener, exposed.getMessage()));
+        }
+        return text(tls.key(), "key");
     }
 
     private String text(String path, String what) {

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
-import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.WholeFile;
+import io.mortise.secrets.FileExposure;
 import io.mortise.secrets.SecretMask;
 import io.mortise.secrets.SecretSyntax;
 

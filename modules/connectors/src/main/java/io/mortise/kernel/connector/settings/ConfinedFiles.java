@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.settings;
 
-import io.mortise.kernel.runtime.FileExposure;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.secrets.FileExposure;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.runtime;
+package io.mortise.secrets;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Tells whether a file is suitable for secrets. */
@@ -53,18 +55,19 @@ public final class FileExposure {
         return !isOnReadOnlyMount(real);
     }
 
-    /** Returns true if a directory exists, and a file below it {@link #isWorldReadable}. */
-    public static boolean hasWorldReadableFile(Path directory) throws IOException {
+    /** Returns each file below a directory that {@link #isWorldReadable}, in sorted order. */
+    public static List<Path> worldReadableFiles(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            return false;
+            return List.of();
         }
+        List<Path> exposed = new ArrayList<>();
         try (Stream<Path> files = Files.walk(directory.toRealPath())) {
-            for (Path file : files.toList()) {
+            for (Path file : files.sorted().toList()) {
                 if (isWorldReadable(file)) {
-                    return true;
+                    exposed.add(file);
                 }
             }
-            return false;
+            return exposed;
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -3,11 +3,12 @@
 
 package io.mortise.kernel;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.security.ListenerGuard;
+import io.mortise.kernel.security.Roles;
+import io.mortise.kernel.security.SigningSecretGuard;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
@@ -47,6 +48,16 @@ final class LoginNotes {
                     "the users and permissions of plugins.protocol-amqp.definitionsFile will be"
                             + " imported once more, and then only when they are edited");
         }
+        notes.addAll(administratorsByCertificate(config, image));
+        if (!external
+                && image.users().isEmpty()
+                && image.rules().isEmpty()
+                && config.listeners().values().stream()
+                        .anyMatch(it -> it.enabled() && !it.proxies().isEmpty())) {
+            notes.add(
+                    "a listener has proxyProtocol, but there is no user or rule, so clients on"
+                            + " other machines will be refused: add users and rules");
+        }
         image.users().values().stream()
                 .filter(LoginNotes::signsWithPassword)
                 .map(
@@ -58,6 +69,19 @@ final class LoginNotes {
         return notes;
     }
 
+    private static List<String> administratorsByCertificate(
+            BrokerConfig config, MetadataImage image) {
+        List<String> notes = new ArrayList<>();
+        for (TenantId tenant : ListenerGuard.certificateTenants(config)) {
+            for (String user : Roles.administrators(image, tenant)) {
+                notes.add(
+                        "administrator '%s' of tenant '%s' will be refused logins by tls.login, and needs a password"
+                                .formatted(user, tenant));
+            }
+        }
+        return notes;
+    }
+
     private static boolean allowsAnonymousClients(AccessRule rule) {
         return rule.effect() == AccessRule.Effect.ALLOW
                 && ANONYMOUS_PRINCIPALS.contains(rule.principal())
@@ -65,10 +89,6 @@ final class LoginNotes {
     }
 
     private static boolean signsWithPassword(StoredUser user) {
-        StoredCredential credential = StoredCredential.parse(user.credential());
-        String secret = credential.signingSecret();
-        return secret != null
-                && credential.scram().stream()
-                        .anyMatch(it -> it.matchesPassword(secret.getBytes(UTF_8)));
+        return SigningSecretGuard.signsWithScramPassword(StoredCredential.parse(user.credential()));
     }
 }

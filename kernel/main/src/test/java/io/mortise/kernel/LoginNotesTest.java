@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.config.BrokerConfigReader;
+import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.RulePut;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.ScramKeys;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.StoredCredential;
@@ -54,6 +56,42 @@ final class LoginNotesTest {
                 .singleElement()
                 .asString()
                 .contains("there is no rule");
+    }
+
+    @Test
+    void namesTheAdministratorsThatACertificateCouldName() throws Exception {
+        String config =
+                "listeners: {mqtt: {tls: {certificate: a, key: b, clients: c, login: {tenant:"
+                        + " %s}}}}";
+        MetadataRecord[] rules =
+                Role.ADMINISTRATOR.rules(TenantId.DEFAULT, "ann").stream()
+                        .map(
+                                it ->
+                                        new RulePut(
+                                                it.id(),
+                                                "default",
+                                                it.effect().name(),
+                                                it.principal(),
+                                                it.host(),
+                                                it.resourceType().name(),
+                                                it.patternType().name(),
+                                                it.pattern(),
+                                                it.operation().name()))
+                        .toArray(MetadataRecord[]::new);
+
+        assertThat(notes(config.formatted("default"), rules))
+                .singleElement()
+                .asString()
+                .contains("administrator 'ann'");
+        assertThat(notes(config.formatted("acme"), rules)).isEmpty();
+    }
+
+    @Test
+    void namesAProxyInFrontOfAnOpenBroker() throws Exception {
+        String config = "listeners: {mqtt: {proxyProtocol: {from: 127.0.0.1}}}";
+
+        assertThat(notes(config)).singleElement().asString().contains("proxyProtocol");
+        assertThat(notes(config, ANONYMOUS_RULE)).isEmpty();
     }
 
     @Test

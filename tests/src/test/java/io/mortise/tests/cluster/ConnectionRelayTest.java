@@ -173,6 +173,17 @@ class ConnectionRelayTest {
 
     @Test
     void theActiveNodeSeesTheClientsAddress() throws Exception {
+        byte[] header = "PROXY TCP4 198.51.100.7 127.0.0.1 4711 1883\r\n".getBytes(UTF_8);
+        try (var refused = new Socket(InetAddress.getLoopbackAddress(), passivePort("proxied"))) {
+            refused.getOutputStream().write(header);
+            sendConnect(refused, "afar");
+            assertThat(refused.getInputStream().readNBytes(4))
+                    .as("the CONNACK of an open broker")
+                    .hasSize(4)
+                    .startsWith(0x20, 2)
+                    .endsWith(5);
+        }
+        cluster.command(cluster.awaitActive(), "acl add --user ANONYMOUS --resource all *");
         try (var direct =
                         new Socket(
                                 InetAddress.getLoopbackAddress(),
@@ -182,8 +193,7 @@ class ConnectionRelayTest {
                 var proxied =
                         new Socket(InetAddress.getLoopbackAddress(), passivePort("proxied"))) {
             sendConnect(direct, "near");
-            proxied.getOutputStream()
-                    .write("PROXY TCP4 198.51.100.7 127.0.0.1 4711 1883\r\n".getBytes(UTF_8));
+            proxied.getOutputStream().write(header);
             sendConnect(proxied, "afar");
             expectConnack(direct);
             expectConnack(proxied);

@@ -67,7 +67,9 @@ class DeviceLoginsTest {
                     .replace("TLS", "certificate: server.crt, key: server.key, clients: ca.crt");
     private static final String USERS =
             """
-            users: [{name: admin, credential: unusable}]
+            users:
+              - {name: admin, credential: unusable}
+              - {name: boss, tenant: acme, credential: unusable, role: administrator}
             rules:
               - {tenant: acme, principal: 'Group:devices', pattern: 'plant/{user}/#'}
               - {tenant: acme, principal: 'Group:devices', pattern: plant, operation: create}
@@ -123,6 +125,7 @@ class DeviceLoginsTest {
         certificates.issue("nameless", "/O=CN=press", Certificates.EC, 1);
         certificates.issue("ambiguous", "/CN=press/CN=drill", Certificates.EC, 1);
         certificates.issue("admin", Certificates.EC, 1);
+        certificates.issue("boss", Certificates.EC, 1);
         UsersFile users = UsersFile.read("users.yaml", USERS);
         cluster =
                 new EmbeddedCluster(
@@ -204,6 +207,13 @@ class DeviceLoginsTest {
             assertThatThrownBy(() -> mqtt(Entry.ACTIVE, "devices", certificate), "%s", certificate)
                     .isInstanceOf(Mqtt5ConnAckException.class);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCertificateDoesNotLogInAnAdministrator(Entry entry) {
+        assertThatThrownBy(() -> mqtt(entry, "devices", "boss"))
+                .isInstanceOf(Mqtt5ConnAckException.class);
     }
 
     @ParameterizedTest

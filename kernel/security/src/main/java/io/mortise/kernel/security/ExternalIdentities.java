@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.UserKey;
 import io.mortise.spi.Reason;
@@ -22,7 +23,10 @@ final class ExternalIdentities {
 
     private ExternalIdentities() {}
 
-    /** Returns the verdict on a certificate. It may name a stored user of the listener's tenant. */
+    /**
+     * Returns the verdict on a certificate. It may name a stored user of the listener's tenant, but
+     * no administrator, because whoever requests a certificate usually chooses its name.
+     */
     static Verdict ofCertificate(CertificateLogin login, MetadataImage image) {
         String name = login.user();
         if (name.isEmpty()) {
@@ -32,6 +36,8 @@ final class ExternalIdentities {
         } else if (!image.usersNamed(name).isEmpty()
                 && image.users().find(new UserKey(login.tenant(), name)) == null) {
             return deny("the certificate names a stored user of another tenant");
+        } else if (Roles.held(image, login.tenant(), name).contains(Role.ADMINISTRATOR)) {
+            return deny("the certificate names an administrator, who needs a password");
         }
         var user = new Principal(login.tenant(), name, false);
         return Verdict.accept(new Admission(user, Admission.UNLIMITED, login.groups()));

@@ -6,11 +6,14 @@ import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * Prevents unauthenticated access from other machines. A listener may bind to a non-loopback
@@ -41,10 +44,19 @@ public final class ListenerGuard {
 
     /** Returns true if a listener logs in the users that its clients' certificates name. */
     public static boolean hasCertificateLogins(BrokerConfig config) {
-        return config.listeners().values().stream()
-                .filter(ListenerConfig::enabled)
-                .map(ListenerConfig::tls)
-                .anyMatch(it -> it != null && it.login() != null);
+        return !certificateTenants(config).isEmpty();
+    }
+
+    /** Returns the tenants whose users the listeners log in by certificate. */
+    public static Set<TenantId> certificateTenants(BrokerConfig config) {
+        Set<TenantId> tenants = new LinkedHashSet<>();
+        for (ListenerConfig listener : config.listeners().values()) {
+            ListenerConfig.Tls tls = listener.tls();
+            if (listener.enabled() && tls != null && tls.login() != null) {
+                tenants.add(tls.login().tenant());
+            }
+        }
+        return tenants;
     }
 
     private static @Nullable Refusal check(

@@ -24,6 +24,7 @@ import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -193,15 +194,28 @@ final class Logins {
     }
 
     private Verdict withoutCredentials(Credentials credentials) {
-        if (anonymous) {
-            return Verdict.accept(Principal.ANONYMOUS);
-        }
         Verdict verdict =
-                deny(
-                        Reason.NOT_AUTHENTICATED,
-                        "credentials are needed: security.anonymous is false");
+                anonymous
+                        ? asAnonymous(credentials, metadata.image())
+                        : deny(
+                                Reason.NOT_AUTHENTICATED,
+                                "credentials are needed: security.anonymous is false");
         logRefusal(credentials, verdict.refusal());
         return verdict;
+    }
+
+    /**
+     * Admits a client as anonymous, unless that gives every right to another machine. The listeners
+     * of an open broker are on loopback, so such an address comes from a PROXY header.
+     */
+    private Verdict asAnonymous(Credentials credentials, MetadataImage image) {
+        InetAddress address = credentials.remote().getAddress();
+        boolean remote = address != null && !address.isLoopbackAddress();
+        return remote && !hasExternalLogins && AccessInvariants.isOpen(image)
+                ? deny(
+                        Reason.NOT_AUTHENTICATED,
+                        "a broker without users and rules serves only clients on its own machine")
+                : Verdict.accept(Principal.ANONYMOUS);
     }
 
     /**
@@ -411,7 +425,7 @@ final class Logins {
             return admitsUnknownNames(judgedBy)
                             && judgedBy.rules().isEmpty()
                             && !chain.isIncomplete()
-                    ? Verdict.accept(Principal.ANONYMOUS)
+                    ? asAnonymous(credentials, judgedBy)
                     : deny(
                             Reason.NOT_READY,
                             "no authenticator is started, so no credentials can be verified");
@@ -505,7 +519,7 @@ final class Logins {
                 return INCOMPLETE;
             }
             return admitsUnknownNames(judgedBy) || isLibraryDefault(credentials)
-                    ? Verdict.accept(Principal.ANONYMOUS)
+                    ? asAnonymous(credentials, judgedBy)
                     : WRONG;
         }
 

@@ -59,6 +59,20 @@ public final class Roles {
         return roles;
     }
 
+    /** Returns the sorted names of a tenant's administrators, who need not be stored users. */
+    public static List<String> administrators(MetadataImage image, TenantId tenant) {
+        return image.rules().values().stream()
+                .filter(
+                        it ->
+                                it.tenant().equals(tenant)
+                                        && it.principal().startsWith(AccessRule.USER))
+                .map(it -> it.principal().substring(AccessRule.USER.length()))
+                .distinct()
+                .filter(it -> held(image, tenant, it).contains(Role.ADMINISTRATOR))
+                .sorted()
+                .toList();
+    }
+
     private List<Role> held(TenantId tenant, String user) {
         return held(tenant, user, it -> rules.find(it.id()) != null);
     }

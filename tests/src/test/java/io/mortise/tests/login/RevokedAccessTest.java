@@ -376,8 +376,10 @@ final class RevokedAccessTest {
         assertThat(publish("ann:old", "factory/a")).isEqualTo("published");
         assertThat(putAnn("{'password': 'signs', 'signingSecret': null}")).isEqualTo(200);
 
-        String users = "users: [{name: eve, credential: '%s', signingSecret: signs}]";
-        assertThatThrownBy(() -> restart("", users.formatted(hashOfSigns)))
+        String users =
+                "users: [{name: eve, credential: '%s', signingSecret: signs}]"
+                        .formatted(hashOfSigns);
+        assertThatThrownBy(() -> restart("", users))
                 .hasMessageContaining("'eve' must differ from the password");
     }
 

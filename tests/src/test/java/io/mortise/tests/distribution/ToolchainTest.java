@@ -151,9 +151,11 @@ final class ToolchainTest {
         assertThat(first.output())
                 .contains("downloaded into " + cache, "JAVA_HOME=" + cache + "/openjdk-25.")
                 .containsPattern(
-                        "openjdk [\\d.]+ +\\d+ MB from conda-forge\n"
-                                + " +maven .* MB from Maven Central\n"
-                                + " +nodejs .* MB from conda-forge\n")
+                        """
+                        openjdk [\\d.]+ +\\d+ MB from conda-forge
+                         +maven .* MB from Maven Central
+                         +nodejs .* MB from conda-forge
+                        """)
                 .containsPattern("PATH=.*/nodejs-[\\d.]+/bin:.*/maven-[\\d.]+/bin:");
         assertThat(requireToolchain().output()).startsWith("JAVA_HOME=" + cache);
         assertThat(Files.readAllLines(home.resolve("installed")))

@@ -89,38 +89,6 @@
         </dependency>
     </dependencies>
 
-    <build>
-        <plugins>
-            <plugin>
-                <artifactId>maven-clean-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- The bundle embeds all of target/lib, where an earlier build may have left another version. -->
-                        <id>remove-other-binlog-clients</id>
-                        <phase>initialize</phase>
-                        <goals>
-                            <goal>clean</goal>
-                        </goals>
-                        <configuration>
-                            <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                            <filesets>
-                                <fileset>
-                                    <directory>${project.build.directory}/lib</directory>
-                                    <includes>
-                                        <include>mysql-binlog-connector-java-*.jar</include>
-                                    </includes>
-                                    <excludes>
-                                        <exclude>*-${mysql-binlog.version}.jar</exclude>
-                                    </excludes>
-                                </fileset>
-                            </filesets>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
-
     <profiles>
         <profile>
             <!-- The sinks of the type matrix. A build without tests does not need them. -->

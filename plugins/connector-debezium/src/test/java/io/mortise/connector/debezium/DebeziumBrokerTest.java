@@ -140,8 +140,7 @@ class DebeziumBrokerTest {
             server.items().deleteOne(new Document("_id", 1));
             assertThat(texts(broker.read("documents.shop.item", 2)))
                     .containsExactly(
-                            "{\"id\":\"1\"} {\"_id\": 1, \"name\": \"tea\"}",
-                            "{\"id\":\"1\"} null");
+                            "{\"_id\": 1} {\"_id\": 1, \"name\": \"tea\"}", "{\"_id\": 1} null");
         }
     }
 

@@ -89,25 +89,31 @@ final class ResourceReader {
     }
 
     private JsonNode convert(Field field, Value value, Place place) {
-        if (field.type() == Field.Type.TEXTS) {
-            return texts(value, place);
-        } else if (field.type() == Field.Type.TABLE) {
-            if (value instanceof Value.Mapping mapping) {
-                mapping.entries()
-                        .forEach((key, entry) -> lines.put(field.name() + "." + key, entry.line()));
-                return TypedValues.read(mapping, place, problems);
+        return switch (field.type()) {
+            case TEXTS -> texts(value, place);
+            case TABLE -> {
+                if (value instanceof Value.Mapping mapping) {
+                    mapping.entries()
+                            .forEach(
+                                    (key, entry) ->
+                                            lines.put(field.name() + "." + key, entry.line()));
+                    yield TypedValues.read(mapping, place, problems);
+                }
+                yield invalid(place, "must be a mapping of the form 'key: value'");
             }
-            return invalid(place, "must be a mapping of the form 'key: value'");
-        } else if (field.type() == Field.Type.SETTINGS) {
-            ObjectNode settings = JSON.objectNode();
-            if (value instanceof Value.Mapping mapping) {
-                addSettings(field.name(), "", mapping, place, settings);
-                return settings;
+            case SETTINGS -> {
+                ObjectNode settings = JSON.objectNode();
+                if (value instanceof Value.Mapping mapping) {
+                    addSettings(field.name(), "", mapping, place, settings);
+                    yield settings;
+                }
+                yield invalid(place, "must be a mapping of the form 'key: value'");
             }
-            return invalid(place, "must be a mapping of the form 'key: value'");
-        }
-        String text = text(value, place);
-        return text == null ? JSON.nullNode() : scalar(field, text, place);
+            default -> {
+                String text = text(value, place);
+                yield text == null ? JSON.nullNode() : scalar(field, text, place);
+            }
+        };
     }
 
     private JsonNode scalar(Field field, String text, Place place) {

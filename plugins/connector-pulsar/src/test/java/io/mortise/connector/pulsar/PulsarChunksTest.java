@@ -105,9 +105,9 @@ class PulsarChunksTest {
                 builder.batchingMaxMessages(2)
                         .batchingMaxPublishDelay(1, TimeUnit.MINUTES)
                         .create();
-        CompletableFuture.allOf(
-                        batching.sendAsync(small), batching.sendAsync(small), batching.flushAsync())
-                .get();
+        var firstSend = batching.sendAsync(small);
+        var secondSend = batching.sendAsync(small);
+        CompletableFuture.allOf(firstSend, secondSend, batching.flushAsync()).get();
         try (var harness = harness(1 << 20);
                 var run = harness.task()) {
             run.bring(records -> records.size() >= 3);

@@ -100,26 +100,29 @@ final class ArrayText {
         }
         int at = 0;
         while (at < text.length()) {
-            char c = text.charAt(at);
-            if (c == '{') {
-                json.writeStartArray();
-                at++;
-            } else if (c == '}') {
-                json.writeEndArray();
-                at++;
-            } else if (c == ',') {
-                at++;
-            } else if (c == '"') {
-                StringBuilder element = new StringBuilder();
-                at = quoted(text, at + 1, element);
-                json.writeString(element.toString());
-            } else {
-                int end = at;
-                while (",}".indexOf(text.charAt(end)) < 0) {
-                    end++;
+            switch (text.charAt(at)) {
+                case '{' -> {
+                    json.writeStartArray();
+                    at++;
                 }
-                bare(json, text.substring(at, end), numbers, flags);
-                at = end;
+                case '}' -> {
+                    json.writeEndArray();
+                    at++;
+                }
+                case ',' -> at++;
+                case '"' -> {
+                    StringBuilder element = new StringBuilder();
+                    at = quoted(text, at + 1, element);
+                    json.writeString(element.toString());
+                }
+                default -> {
+                    int end = at;
+                    while (",}".indexOf(text.charAt(end)) < 0) {
+                        end++;
+                    }
+                    bare(json, text.substring(at, end), numbers, flags);
+                    at = end;
+                }
             }
         }
     }

@@ -150,13 +150,14 @@ final class OpenSearchSinkTask implements SinkTask {
         for (int i = 0; i < which.size(); i++) {
             BulkItemResult verdict = BulkItemResult.of(answer.body().path("items").path(i));
             int place = which.get(i);
-            if (verdict.kind() == BulkItemResult.Kind.INVALID) {
-                actions.set(place, actions.get(place).refused(verdict.why()));
-            } else if (verdict.kind() == BulkItemResult.Kind.BUSY) {
-                busy = verdict.why();
-                again.add(place);
-            } else if (verdict.kind() == BulkItemResult.Kind.UNKNOWN) {
-                throw new UnknownFailureException(verdict.why());
+            switch (verdict.kind()) {
+                case INVALID -> actions.set(place, actions.get(place).refused(verdict.why()));
+                case BUSY -> {
+                    busy = verdict.why();
+                    again.add(place);
+                }
+                case UNKNOWN -> throw new UnknownFailureException(verdict.why());
+                case DONE -> {}
             }
         }
         return again.isEmpty() || mapper.versioned()

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +52,8 @@ public final class GroupCoordinators implements AutoCloseable {
     private final GroupConfigs configs;
     private final Map<TenantId, TenantGroups> started = new HashMap<>();
     private final Map<TenantId, CompletableFuture<Void>> starting = new HashMap<>();
-    private final Set<CompletableFuture<?>> awaitingLoad = new HashSet<>();
+    private final Set<CompletableFuture<?>> awaitingLoad =
+            Collections.newSetFromMap(new IdentityHashMap<>());
     private volatile boolean ready;
     private boolean closed;
 
@@ -117,6 +119,7 @@ public final class GroupCoordinators implements AutoCloseable {
         return result;
     }
 
+    @SuppressWarnings("UndefinedEquals") // awaitingLoad compares futures by identity.
     private synchronized void pollLoaded(
             TenantId tenant, CompletableFuture<@Nullable Groups> result, int polls) {
         awaitingLoad.remove(result);

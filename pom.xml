@@ -97,65 +97,75 @@
         <mortise.root>${maven.multiModuleProjectDirectory}</mortise.root>
 
         <!-- Libraries that are shipped. -->
-        <netty.version>4.2.18.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <slf4j.version>2.0.20</slf4j.version>
         <jsqlparser.version>5.4</jsqlparser.version>
-        <jackson.version>2.22.4</jackson.version>
-        <jackson-annotations.version>2.22</jackson-annotations.version>
-        <felix.version>7.0.5</felix.version>
-        <ratis.version>3.3.0</ratis.version>
+        <jackson.version>2.23.1</jackson.version>
+        <jackson-annotations.version>2.23</jackson-annotations.version>
+        <felix.version>8.1.0</felix.version>
+        <ratis.version>3.3.1</ratis.version>
+        <!-- What Ratis is built against. -->
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-        <micrometer.version>1.17.2</micrometer.version>
+        <micrometer.version>1.18.1</micrometer.version>
         <!-- The version that micrometer-registry-prometheus depends on. -->
-        <prometheus-formats.version>1.7.0</prometheus-formats.version>
+        <prometheus-formats.version>1.10.0</prometheus-formats.version>
         <picocli.version>4.7.7</picocli.version>
-        <kafka.version>4.3.1</kafka.version>
+        <kafka.version>4.3.2</kafka.version>
         <yammer-metrics.version>2.2.0</yammer-metrics.version>
-        <rocketmq.version>5.5.0</rocketmq.version>
-        <rocketmq-grpc-client.version>5.2.0</rocketmq-grpc-client.version>
+        <rocketmq.version>5.5.1</rocketmq.version>
+        <rocketmq-grpc-client.version>5.2.2</rocketmq-grpc-client.version>
+        <!-- An old client and its JSON library, for the compatibility tests. -->
         <rocketmq-old.version>4.9.8</rocketmq-old.version>
-        <lz4.version>1.10.1</lz4.version>
-        <zstd.version>1.5.6-10</zstd.version>
-        <roaring.version>1.3.0</roaring.version>
-        <snappy.version>1.1.10.7</snappy.version>
-        <rocksdb.version>11.8.1</rocksdb.version>
-        <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-        <unboundid.version>7.0.6</unboundid.version>
+        <rocketmq-old-fastjson.version>1.2.83</rocketmq-old-fastjson.version>
+        <lz4.version>1.17.1</lz4.version>
+        <zstd.version>1.6.0-3</zstd.version>
+        <roaring.version>2.0.0</roaring.version>
+        <snappy.version>1.1.10.13</snappy.version>
+        <rocksdb.version>11.14.0</rocksdb.version>
+        <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+        <unboundid.version>7.0.7</unboundid.version>
         <bouncycastle.version>1.87</bouncycastle.version>
-        <opentelemetry.version>1.68.0</opentelemetry.version>
-        <avro.version>1.12.1</avro.version>
-        <protobuf.version>4.33.2</protobuf.version>
-        <google-common-protos.version>2.63.1</google-common-protos.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
+        <avro.version>1.12.2</avro.version>
+        <protobuf.version>4.37.1</protobuf.version>
+        <google-common-protos.version>2.85.0</google-common-protos.version>
+        <!-- The newest release for Jackson 2. -->
         <json-schema-validator.version>2.0.8</json-schema-validator.version>
-        <postgresql.version>42.7.14</postgresql.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <!-- What the PostgreSQL driver is built against. -->
         <checker-qual.version>3.55.1</checker-qual.version>
+        <!-- Debezium's MongoDB source does not start with 5.17. -->
         <mongodb.version>5.14.0</mongodb.version>
         <jedis.version>8.0.2</jedis.version>
         <iceberg.version>1.12.0</iceberg.version>
         <!-- What iceberg-core is built against. -->
         <iceberg-httpclient.version>5.6.4</iceberg-httpclient.version>
-        <commons-io.version>2.20.0</commons-io.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <parquet.version>1.18.2</parquet.version>
-        <hop.version>5.4.0</hop.version>
+        <hop.version>5.7.0</hop.version>
+        <!-- An old client, for the compatibility tests. -->
         <hop-old.version>5.0.0</hop-old.version>
-        <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
-        <opensearch.version>3.9.0</opensearch.version>
+        <rabbitmq-client.version>5.39.0</rabbitmq-client.version>
+        <opensearch.version>3.10.1</opensearch.version>
+        <!-- What OpenSearch is built against; tests only. -->
         <log4j.version>2.25.5</log4j.version>
+        <!-- The drivers that the catalogue installs; tests only. -->
         <mysql.version>9.6.0</mysql.version>
         <mariadb.version>3.5.11</mariadb.version>
+        <!-- connector-debezium depends on this version's private fields and value converters. -->
         <debezium.version>3.5.0.Final</debezium.version>
         <!-- Newer than Debezium's own, which cannot read tagged GTIDs. -->
         <mysql-binlog.version>0.41.0</mysql-binlog.version>
-        <operator-sdk.version>5.3.2</operator-sdk.version>
+        <operator-sdk.version>5.5.0</operator-sdk.version>
+        <!-- The major version that the Operator SDK is built against. -->
         <fabric8.version>7.9.0</fabric8.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
         <!-- Seen by compilers only. -->
-        <jspecify.version>1.0.0</jspecify.version>
+        <jspecify.version>1.0.1</jspecify.version>
         <hadoop.version>3.5.0</hadoop.version>
         <osgi.annotation.version>8.1.0</osgi.annotation.version>
-        <errorprone.version>2.50.0</errorprone.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <nullaway.version>0.14.4</nullaway.version>
         <google-java-format.version>1.37.0</google-java-format.version>
 
@@ -163,43 +173,47 @@
         <junit.version>6.1.3</junit.version>
         <assertj.version>3.27.7</assertj.version>
         <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
-        <duckdb.version>1.5.6.0</duckdb.version>
+        <duckdb.version>2.0.1.0</duckdb.version>
+        <!-- Old clients, for the compatibility tests. -->
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
-        <re2j.version>1.8</re2j.version>
         <kafka-clients-oldest.version>2.8.2</kafka-clients-oldest.version>
+        <!-- The newest release of these examples. -->
+        <kafka-streams-examples.version>4.3.1</kafka-streams-examples.version>
+        <re2j.version>1.9</re2j.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
         <jnats.version>2.26.4</jnats.version>
         <paho.version>1.2.5</paho.version>
         <pulsar.version>4.0.0</pulsar.version>
-        <aws-sdk.version>2.54.2</aws-sdk.version>
-        <hivemq-client.version>1.3.0</hivemq-client.version>
+        <aws-sdk.version>2.61.10</aws-sdk.version>
+        <hivemq-client.version>1.4.2</hivemq-client.version>
         <protonj2.version>1.5.0</protonj2.version>
-        <qpid-jms.version>2.10.0</qpid-jms.version>
-        <qpid-jms-javax.version>1.16.0</qpid-jms-javax.version>
+        <qpid-jms.version>2.11.0</qpid-jms.version>
+        <!-- The newest releases for javax.jms, which the Joram suite needs. -->
+        <qpid-jms-javax.version>1.17.0</qpid-jms-javax.version>
         <jms-api-javax.version>2.0.3</jms-api-javax.version>
         <joram-tests.version>1.0</joram-tests.version>
         <rabbitmq-amqp10-client.version>1.7.0</rabbitmq-amqp10-client.version>
-        <spring-jms.version>7.0.11</spring-jms.version>
-        <spring-rabbit.version>4.1.3</spring-rabbit.version>
+        <spring-jms.version>7.1.1</spring-jms.version>
+        <spring-rabbit.version>4.2.1</spring-rabbit.version>
         <openapi-diff.version>2.1.7</openapi-diff.version>
-        <swagger-parser.version>2.1.36</swagger-parser.version>
+        <swagger-parser.version>2.1.49</swagger-parser.version>
         <pax-exam.version>4.14.0</pax-exam.version>
-        <pax-url.version>2.6.17</pax-url.version>
+        <pax-url.version>3.0.3</pax-url.version>
         <jmh.version>1.37</jmh.version>
 
         <!-- Maven plugins. -->
-        <bnd.version>7.3.0</bnd.version>
-        <bom-builder.version>1.3.2</bom-builder.version>
-        <build-helper.version>3.6.1</build-helper.version>
-        <exec-maven.version>3.6.2</exec-maven.version>
+        <bnd.version>7.5.0</bnd.version>
+        <bom-builder.version>1.3.4</bom-builder.version>
+        <build-helper.version>3.9.1</build-helper.version>
+        <exec-maven.version>3.8.1</exec-maven.version>
         <cyclonedx.version>2.9.1</cyclonedx.version>
         <jdeb.version>1.14</jdeb.version>
         <jib.version>3.4.6</jib.version>
-        <maven-antrun.version>3.1.0</maven-antrun.version>
+        <maven-antrun.version>3.2.0</maven-antrun.version>
         <maven-archetype.version>3.4.1</maven-archetype.version>
         <maven-assembly.version>3.8.0</maven-assembly.version>
-        <maven-clean.version>3.4.1</maven-clean.version>
+        <maven-clean.version>3.5.0</maven-clean.version>
         <maven-compiler.version>3.16.0</maven-compiler.version>
         <maven-dependency.version>3.11.0</maven-dependency.version>
         <maven-deploy.version>3.1.4</maven-deploy.version>
@@ -208,9 +222,9 @@
         <maven-javadoc.version>3.12.0</maven-javadoc.version>
         <maven-resources.version>3.5.0</maven-resources.version>
         <maven-source.version>3.3.1</maven-source.version>
-        <maven-surefire.version>3.6.1</maven-surefire.version>
+        <maven-surefire.version>3.7.0</maven-surefire.version>
         <maven-toolchains.version>3.3.0</maven-toolchains.version>
-        <license.version>2.7.0</license.version>
+        <license.version>2.11.1</license.version>
 
         <!-- If true, a compiler warning, a finding of Error Prone or an unlisted licence fails the build. True in this source tree. -->
         <mortise.strict>false</mortise.strict>
@@ -902,7 +916,7 @@
             <dependency>
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-streams-examples</artifactId>
-                <version>${kafka.version}</version>
+                <version>${kafka-streams-examples.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.google.re2j</groupId>
@@ -1420,7 +1434,6 @@
                             </goals>
                             <configuration>
                                 <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
-                                <includeScopes>compile,runtime</includeScopes>
                                 <excludedScopes>provided,test,system</excludedScopes>
                                 <excludedGroups>^io\.mortise$</excludedGroups>
                                 <failOnMissing>${mortise.strict}</failOnMissing>

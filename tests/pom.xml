@@ -506,6 +506,11 @@
                                     <artifactId>rocketmq-acl</artifactId>
                                     <version>${rocketmq-old.version}</version>
                                 </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.alibaba</groupId>
+                                    <artifactId>fastjson</artifactId>
+                                    <version>${rocketmq-old-fastjson.version}</version>
+                                </artifactItem>
                             </artifactItems>
                             <outputDirectory>${project.build.directory}/rocketmq4</outputDirectory>
                         </configuration>

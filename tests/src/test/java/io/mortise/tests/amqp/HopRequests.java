@@ -54,6 +54,7 @@ public final class HopRequests {
         assertThat(hop.getMqttPortToVhostMapping()).isNull();
     }
 
+    @SuppressWarnings("deprecation") // Monitoring tools still call the aliveness test.
     private static void monitor(Client hop) {
         assertThat(hop.getNode(hop.getOverview().getNode()).isRunning()).isTrue();
         assertThat(hop.getNodes()).isNotEmpty();

@@ -83,7 +83,9 @@ class DuckDbComparisonTest {
     private void load(Connection database) throws SQLException {
         try (var statement = database.createStatement()) {
             statement.execute("SET autoinstall_known_extensions = false; SET threads = 1");
-            statement.execute("SET ieee_floating_point_ops = false"); // Division by zero is NULL.
+            // Division by zero is NULL.
+            statement.execute("SET ieee_floating_point_ops = false");
+            statement.execute("SET error_on_division_by_zero = false");
             var rows = new StringJoiner(",");
             for (int i = 0; i < MESSAGES; i++) {
                 rows.add("(%d, '%s')".formatted(time(i), messages.get(i).replace("'", "''")));

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.message.DecompressedBatches;
 import io.mortise.kernel.delivery.read.ReadAheadCache;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.broker.HeldMessages;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory decides whether clients may create new state
  * @param order orders the appends to all partitions
  * @param readAhead caches batches that readers have loaded from disk and not used yet
+ * @param decompressed caches the records of compressed batches in which readers have stopped
  * @param storageQuota decides whether the clients of a tenant may store more messages
  * @param filters summarizes the filters of all event loops
  */
@@ -41,6 +43,7 @@ public record DeliveryServices(
         MemoryBudget memory,
         AppendOrder order,
         ReadAheadCache readAhead,
+        DecompressedBatches decompressed,
         StorageQuota storageQuota,
         SubscribedFilters filters) {
     /** Creates the services with an unlimited memory budget and no quota. */
@@ -63,6 +66,7 @@ public record DeliveryServices(
                 MemoryBudget.UNLIMITED,
                 new AppendOrder(clock),
                 new ReadAheadCache(clock),
+                new DecompressedBatches(clock),
                 StorageQuota.NONE,
                 new SubscribedFilters());
     }
@@ -97,6 +101,7 @@ public record DeliveryServices(
                 memory,
                 order,
                 readAhead,
+                decompressed,
                 storageQuota,
                 filters);
     }
@@ -114,6 +119,7 @@ public record DeliveryServices(
                 budget,
                 order,
                 readAhead,
+                decompressed,
                 storageQuota,
                 filters);
     }
@@ -121,7 +127,18 @@ public record DeliveryServices(
     /** Returns the same services with the tenants' quotas of stored bytes. */
     public DeliveryServices withStorageQuota(StorageQuota quota) {
         return new DeliveryServices(
-                topics, security, clock, scheduler, buffers, postings, held, memory, order,
-                readAhead, quota, filters);
+                topics,
+                security,
+                clock,
+                scheduler,
+                buffers,
+                postings,
+                held,
+                memory,
+                order,
+                readAhead,
+                decompressed,
+                quota,
+                filters);
     }
 }

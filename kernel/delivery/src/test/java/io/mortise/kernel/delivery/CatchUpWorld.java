@@ -73,6 +73,10 @@ final class CatchUpWorld {
 
     /** Appends a batch with these keys, each record's value being its key and a number. */
     void append(List<String> keys, int number) {
+        append(batchOf(keys, number));
+    }
+
+    static ByteBuf batchOf(List<String> keys, int number) {
         ByteBuf batch = Unpooled.buffer();
         BatchBuilder builder = new BatchBuilder();
         builder.begin(batch);
@@ -85,6 +89,10 @@ final class CatchUpWorld {
                     0);
         }
         builder.finish();
+        return batch;
+    }
+
+    void append(ByteBuf batch) {
         partition.append(batch, -1, Origin.BROKER, AckLevel.DURABLE, scheduler::execute, null);
         run(20);
     }
@@ -138,6 +146,10 @@ final class CatchUpWorld {
     final class Sleeper implements CatchUpReader.Receiver {
         final List<String> got = new ArrayList<>();
         long missed;
+
+        /** The number of messages after which it refuses further ones. */
+        int maxMessages = Integer.MAX_VALUE;
+
         private final DeliveryLoop home = loop;
         private final List<SubscriberFilter> bounds = new ArrayList<>();
         private final List<String> filters;
@@ -198,6 +210,9 @@ final class CatchUpWorld {
 
         @Override
         public CatchUpReader.Outcome take(CatchUpReader at, RecordView record, Target target) {
+            if (got.size() >= maxMessages) {
+                return CatchUpReader.Outcome.WAIT;
+            }
             got.add(record.offset() + " " + record.payload().toString(UTF_8));
             return CatchUpReader.Outcome.DONE;
         }

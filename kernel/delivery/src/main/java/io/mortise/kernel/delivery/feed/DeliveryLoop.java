@@ -46,7 +46,7 @@ public final class DeliveryLoop {
     private final Visibility sees;
     private final SubscriptionIndex<SubscriberFilter, Match> index =
             new SubscriptionIndex<>(Match::of, CACHED_MATCHES);
-    private final BatchWalk walk = new BatchWalk();
+    private final BatchWalk walk;
     private final LogReader reader;
     private final Feeds feeds;
     private final FeedRunner runner;
@@ -66,6 +66,7 @@ public final class DeliveryLoop {
         this.services = services;
         this.tenant = tenant;
         this.turn = turn;
+        this.walk = new BatchWalk(services.decompressed());
         this.reader = new LogReader(turn, services.scheduler(), this::isReadByName);
         this.runner = new FeedRunner(this, services.order());
         this.feeds = new Feeds(this, services.topics());

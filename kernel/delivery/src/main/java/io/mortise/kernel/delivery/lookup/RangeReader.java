@@ -26,7 +26,7 @@ final class RangeReader implements Records.Reader {
     private final Executor loop;
     private final Clock clock;
     private final LogReader log;
-    private final BatchWalk walk = new BatchWalk();
+    private final BatchWalk walk;
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
     private final BatchWalk.Source source;
 
@@ -39,6 +39,7 @@ final class RangeReader implements Records.Reader {
     RangeReader(DeliveryServices services, Partition partition, Executor loop) {
         this.partition = partition;
         this.loop = loop;
+        this.walk = new BatchWalk(services.decompressed());
         this.clock = services.clock();
         this.log =
                 new LogReader(new LoopTurn(loop, services.buffers()), services.scheduler(), true);

@@ -28,6 +28,7 @@ public final class BatchWalk {
 
     /** The partition that records come from, with the data needed to derive addresses from keys. */
     public static final class Source {
+        private final PartitionKey partition;
         private final MessageBatches messages;
         private final byte[] topicName;
 
@@ -36,6 +37,7 @@ public final class BatchWalk {
 
         public Source(Partition partition) {
             String name = partition.topic().name();
+            this.partition = PartitionKey.of(partition);
             this.messages = new MessageBatches(partition);
             this.topicName = name.getBytes(UTF_8);
             this.catchAll = TopicNames.keyIsAddress(name);
@@ -94,6 +96,7 @@ public final class BatchWalk {
     /** A walk that is suspended before a record of a stamped batch. The batch is borrowed. */
     public record Suspension(RecordCursor cursor, long batchEnd) {}
 
+    private final @Nullable DecompressedBatches decompressed;
     private @Nullable Suspension suspension;
     private RecordCursor cursor = new RecordCursor();
     private final RecordView view = new RecordView();
@@ -106,6 +109,16 @@ public final class BatchWalk {
 
     private int refusedIndex;
     private int refusedLeft;
+
+    /** Creates a walk for readers without a bookmark. */
+    public BatchWalk() {
+        this.decompressed = null;
+    }
+
+    /** Creates a walk that keeps a compressed batch's records while a bookmark is inside it. */
+    public BatchWalk(DecompressedBatches decompressed) {
+        this.decompressed = decompressed;
+    }
 
     /** Returns the number of batches that were skipped because they could not be read. */
     long unreadable() {
@@ -183,34 +196,60 @@ public final class BatchWalk {
         boolean believed = BatchFormat.brokerBuilt(bytes, index);
         if (BatchFormat.compression(bytes, index) == 0) {
             cursor.reset(bytes, index);
-            if (bookmark == null) {
-                return records(source, believed, from, nowMillis, choice, visitor);
-            }
-            long base = BatchFormat.baseOffset(bytes, index);
-            int crc = BatchFormat.storedCrc(bytes, index);
-            if (bookmark.batch == base && bookmark.crc == crc && bookmark.offset <= from) {
-                cursor.seek(index + bookmark.recordIndex, bookmark.recordsLeft);
-            }
+            seek(bookmark, bytes, index, index, from);
             long refused = records(source, believed, from, nowMillis, choice, visitor);
-            if (refused >= 0) {
-                bookmark.batch = base;
-                bookmark.crc = crc;
-                bookmark.offset = refused;
-                bookmark.recordIndex = refusedIndex - index;
-                bookmark.recordsLeft = refusedLeft;
-            }
+            mark(bookmark, bytes, index, index, refused);
             return refused;
         }
-        ByteBuf records = decompressor.decompress(bytes, index);
+        DecompressedBatches cache = bookmark == null ? null : decompressed;
+        var key = DecompressedBatches.Key.of(source.partition, bytes, index);
+        ByteBuf cached = cache == null ? null : cache.find(key);
+        ByteBuf records = cached == null ? decompressor.decompress(bytes, index) : cached;
         if (records == null) {
             unreadable++;
             return -1;
         }
         try {
-            cursor.reset(bytes, index, records, records.readerIndex(), records.writerIndex());
-            return records(source, believed, from, nowMillis, choice, visitor);
+            cursor.reset(bytes, index, records, 0, records.writerIndex());
+            seek(bookmark, bytes, index, 0, from);
+            long refused = records(source, believed, from, nowMillis, choice, visitor);
+            mark(bookmark, bytes, index, 0, refused);
+            // A reader that stops at the last record has little left to decompress the batch for.
+            boolean unfinished = refused >= 0 && refusedLeft > 1;
+            if (cache != null && cached == null && unfinished) {
+                cache.put(key, records);
+            } else if (cache != null && cached != null && !unfinished) {
+                cache.remove(key);
+            }
+            return refused;
         } finally {
             records.release();
+        }
+    }
+
+    /**
+     * Moves the cursor to a bookmark in the batch at {@code index}.
+     *
+     * @param origin the index in the cursor's buffer from which bookmarks count
+     */
+    private void seek(
+            @Nullable Bookmark bookmark, ByteBuf bytes, int index, int origin, long from) {
+        if (bookmark != null
+                && bookmark.batch == BatchFormat.baseOffset(bytes, index)
+                && bookmark.crc == BatchFormat.storedCrc(bytes, index)
+                && bookmark.offset <= from) {
+            cursor.seek(origin + bookmark.recordIndex, bookmark.recordsLeft);
+        }
+    }
+
+    private void mark(
+            @Nullable Bookmark bookmark, ByteBuf bytes, int index, int origin, long refused) {
+        if (bookmark != null && refused >= 0) {
+            bookmark.batch = BatchFormat.baseOffset(bytes, index);
+            bookmark.crc = BatchFormat.storedCrc(bytes, index);
+            bookmark.offset = refused;
+            bookmark.recordIndex = refusedIndex - origin;
+            bookmark.recordsLeft = refusedLeft;
         }
     }
 

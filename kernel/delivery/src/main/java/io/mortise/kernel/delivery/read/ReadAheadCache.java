@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReadAheadCache {
     private static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
-    private static final int MAX_BATCH_BYTES = 320 * 1024;
+
+    /** A larger batch may take half of the free room, so that small ones still find some. */
+    private static final int SMALL_BATCH_BYTES = 320 * 1024;
+
     private static final int MAX_SHARE_BYTES = 32 * 1024;
     private static final int ENTRY_OVERHEAD_BYTES = 300;
 
@@ -69,9 +72,8 @@ public final class ReadAheadCache {
             ByteBuf source = ((FetchedBatches.Memory) part).bytes();
             int start = indexOf(source, source.readerIndex(), offset);
             if (start < source.writerIndex()) {
-                boolean fits =
-                        BatchFormat.sizeBytes(source, start)
-                                <= Math.min(MAX_BATCH_BYTES, MAX_BYTES - bytes);
+                int size = BatchFormat.sizeBytes(source, start);
+                boolean fits = size <= (MAX_BYTES - bytes) / (size <= SMALL_BATCH_BYTES ? 1 : 2);
                 return fits ? new Lease(add(partition, source, start, offset)) : null;
             }
         }

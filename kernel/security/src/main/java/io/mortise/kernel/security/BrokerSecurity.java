@@ -643,8 +643,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 before.users().isEmpty() != after.users().isEmpty()
                         || records.stream()
                                 .anyMatch(it -> it instanceof RulePut || it instanceof RuleRemoved);
-        RuleBook next =
-                rulesChanged ? new RuleBook(after, copyFree, () -> hasExternalLogins) : rules;
+        RuleBook next = rulesChanged ? rules.updatedTo(after) : rules;
         long stamp = changing.writeLock();
         try {
             rules = next;

@@ -7,39 +7,41 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * Maps names to bit sets of operations, and can look up a prefix of a string without allocating a
- * substring. Immutable.
+ * Maps names to numbers, such as bit sets of operations, and can look up a part of a string without
+ * allocating a substring. Immutable.
  */
 final class LiteralTable {
+    static final LiteralTable EMPTY = new LiteralTable(Map.of());
+
     private final @Nullable String[] names;
-    private final int[] operations;
+    private final int[] numbers;
 
     LiteralTable(Map<String, Integer> entries) {
         int size = Integer.highestOneBit(Math.max(1, entries.size()) * 4);
         names = new String[size];
-        operations = new int[size];
+        numbers = new int[size];
         entries.forEach(this::put);
     }
 
-    private void put(String name, int mask) {
-        int slot = hash(name, name.length()) & (names.length - 1);
+    private void put(String name, int number) {
+        int slot = hash(name, 0, name.length()) & (names.length - 1);
         while (names[slot] != null) {
             slot = (slot + 1) & (names.length - 1);
         }
         names[slot] = name;
-        operations[slot] = mask;
+        numbers[slot] = number;
     }
 
     /**
-     * Returns the operations for the first {@code length} characters of {@code name}, or 0 if there
-     * is no entry.
+     * Returns the number for the characters from {@code from} to {@code to} (exclusive), or 0 if
+     * there is no entry.
      */
-    int find(String name, int length) {
-        int slot = hash(name, length) & (names.length - 1);
+    int find(String name, int from, int to) {
+        int slot = hash(name, from, to) & (names.length - 1);
         String candidate = names[slot];
         while (candidate != null) {
-            if (candidate.length() == length && name.startsWith(candidate)) {
-                return operations[slot];
+            if (candidate.length() == to - from && name.startsWith(candidate, from)) {
+                return numbers[slot];
             }
             slot = (slot + 1) & (names.length - 1);
             candidate = names[slot];
@@ -47,9 +49,9 @@ final class LiteralTable {
         return 0;
     }
 
-    private static int hash(String name, int length) {
+    private static int hash(String name, int from, int to) {
         int hash = 0;
-        for (int i = 0; i < length; i++) {
+        for (int i = from; i < to; i++) {
             hash = 31 * hash + name.charAt(i);
         }
         return hash ^ (hash >>> 16);

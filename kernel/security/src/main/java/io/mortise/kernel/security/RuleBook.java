@@ -64,6 +64,8 @@ final class RuleBook {
 
     /** The rules of one tenant, by the name of the user or group. */
     private record Pages(Map<String, Page> users, Map<String, Page> groups) {
+        static final Pages NONE = new Pages(Map.of(), Map.of());
+
         Page ofUser(String name) {
             return users.getOrDefault(name, Page.EMPTY);
         }
@@ -209,6 +211,14 @@ final class RuleBook {
     private final Map<TenantId, Pages> pages = new HashMap<>();
 
     RuleBook(MetadataImage image, CopyFreeTopics copyFree, BooleanSupplier hasExternalLogins) {
+        this(image, copyFree, hasExternalLogins, Map.of());
+    }
+
+    private RuleBook(
+            MetadataImage image,
+            CopyFreeTopics copyFree,
+            BooleanSupplier hasExternalLogins,
+            Map<TenantId, Pages> earlier) {
         this.copyFree = copyFree;
         this.hasExternalLogins = hasExternalLogins;
         empty = AccessInvariants.isOpen(image);
@@ -221,17 +231,27 @@ final class RuleBook {
         image.rules().values().stream()
                 .collect(groupingBy(AccessRule::tenant))
                 .forEach(
-                        (tenant, rules) ->
-                                pages.put(
-                                        tenant,
-                                        new Pages(compiled(rules, false), compiled(rules, true))));
+                        (tenant, rules) -> {
+                            Pages known = earlier.getOrDefault(tenant, Pages.NONE);
+                            pages.put(
+                                    tenant,
+                                    new Pages(
+                                            compiled(rules, false, known.users),
+                                            compiled(rules, true, known.groups)));
+                        });
+    }
+
+    /** Returns the book of a later image. It compiles only the pages whose rules have changed. */
+    RuleBook updatedTo(MetadataImage image) {
+        return new RuleBook(image, copyFree, hasExternalLogins, pages);
     }
 
     boolean hasRules(TenantId tenant) {
         return pages.containsKey(tenant);
     }
 
-    private static Map<String, Page> compiled(List<AccessRule> rules, boolean ofGroups) {
+    private static Map<String, Page> compiled(
+            List<AccessRule> rules, boolean ofGroups, Map<String, Page> earlier) {
         Map<String, List<AccessRule>> byName = new HashMap<>();
         for (AccessRule rule : rules) {
             if (rule.isForGroup() == ofGroups) {
@@ -241,7 +261,11 @@ final class RuleBook {
             }
         }
         Map<String, Page> compiled = new HashMap<>();
-        byName.forEach((name, own) -> compiled.put(name, Page.of(own)));
+        byName.forEach(
+                (name, own) -> {
+                    Page known = earlier.getOrDefault(name, Page.EMPTY);
+                    compiled.put(name, known.rules.equals(own) ? known : Page.of(own));
+                });
         return compiled;
     }
 

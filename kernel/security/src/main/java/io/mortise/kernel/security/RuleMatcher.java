@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The compiled rules of one effect, principal and resource type. A literal topic name also covers
@@ -72,18 +73,25 @@ final class RuleMatcher {
     private static final Set<ResourceType> FLAT =
             Set.of(ResourceType.GROUP, ResourceType.TRANSACTION);
 
+    /** Fewer filters and prefixes are tried one by one, which needs less memory. */
+    private static final int MIN_INDEXED = 8;
+
     private final boolean flat;
     private final int everywhere;
 
-    /** The operations of all rules in {@link #literals}. */
+    /** The operations of all rules in {@link #literals} and {@link #index}. */
     private final int named;
 
     private final LiteralTable literals;
+    private final @Nullable PatternIndex index;
     private final Pattern[] patterns;
 
     RuleMatcher(List<AccessRule> rules) {
         Map<String, Integer> names = new HashMap<>();
+        Map<String, Integer> filters = new HashMap<>();
+        Map<String, Integer> prefixes = new HashMap<>();
         List<Pattern> others = new ArrayList<>();
+        boolean indexed = rules.stream().filter(RuleMatcher::isIndexable).count() >= MIN_INDEXED;
         int every = 0;
         for (AccessRule rule : rules) {
             int operations =
@@ -92,7 +100,10 @@ final class RuleMatcher {
                             : Operations.denied(rule.operation());
             boolean literal = rule.patternType() == PatternType.LITERAL;
             boolean personal = rule.refersToUserName();
-            if (!rule.host().equals(ANY) || !literal || personal) {
+            if (indexed && isIndexable(rule)) {
+                (rule.patternType() == PatternType.FILTER ? filters : prefixes)
+                        .merge(rule.pattern(), operations, (a, b) -> a | b);
+            } else if (!rule.host().equals(ANY) || !literal || personal) {
                 others.add(
                         new Pattern(
                                 rule.host(),
@@ -115,9 +126,21 @@ final class RuleMatcher {
         }
         flat = !rules.isEmpty() && FLAT.contains(rules.getFirst().resourceType());
         everywhere = every;
-        named = names.values().stream().reduce(0, (a, b) -> a | b);
+        named =
+                Stream.of(names, filters, prefixes)
+                        .flatMap(it -> it.values().stream())
+                        .reduce(0, (a, b) -> a | b);
+        index = indexed ? new PatternIndex(filters, prefixes) : null;
         literals = new LiteralTable(names);
         patterns = others.toArray(Pattern[]::new);
+    }
+
+    private static boolean isIndexable(AccessRule rule) {
+        return rule.host().equals(ANY)
+                && !rule.refersToUserName()
+                && (rule.patternType() == PatternType.PREFIX
+                        || (rule.patternType() == PatternType.FILTER
+                                && PatternIndex.accepts(rule.pattern())));
     }
 
     private static java.util.regex.@Nullable Pattern regex(AccessRule rule) {
@@ -138,11 +161,14 @@ final class RuleMatcher {
     boolean matches(
             int operation, Principal user, String host, @Nullable Client client, String name) {
         if ((everywhere & operation) != 0
-                || (literals.find(name, name.length()) & operation) != 0) {
+                || (literals.find(name, 0, name.length()) & operation) != 0) {
             return true;
         }
         int slash = flat ? -1 : name.indexOf('/');
-        if (slash >= 0 && (literals.find(name, slash) & operation) != 0) {
+        if (slash >= 0 && (literals.find(name, 0, slash) & operation) != 0) {
+            return true;
+        }
+        if (index != null && (index.find(name) & operation) != 0) {
             return true;
         }
         for (Pattern pattern : patterns) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
@@ -117,9 +118,9 @@ final class RetainedIndex {
     private Page match(
             String[] levels, @Nullable String hidden, @Nullable String from, long sequence) {
         List<RetainedMessage> found = new ArrayList<>();
-        Iterator<RetainedMessage> candidates = from(from == null ? literalPrefix(levels) : from);
-        for (int steps = 0; candidates.hasNext(); steps++) {
-            RetainedMessage candidate = candidates.next();
+        var candidates = new Cursor();
+        RetainedMessage candidate = candidates.seek(from == null ? literalPrefix(levels) : from);
+        for (int steps = 0; candidate != null; steps++) {
             String next =
                     hidden != null && candidate.key.startsWith(hidden)
                             ? hidden.substring(0, hidden.length() - 1) + (char) ('$' + 1)
@@ -129,16 +130,43 @@ final class RetainedIndex {
             } else if (steps == MAX_STEPS || found.size() == MAX_PAGE_SIZE) {
                 return new Page(found, next, sequence);
             } else if (!next.equals(candidate.key)) {
-                candidates = from(next);
-            } else if (!candidate.cleared()) {
-                found.add(candidate);
+                candidate = candidates.skipTo(next);
+            } else {
+                if (!candidate.cleared()) {
+                    found.add(candidate);
+                }
+                candidate = candidates.next();
             }
         }
         return new Page(found, null, sequence);
     }
 
-    private Iterator<RetainedMessage> from(String key) {
-        return entries.tailMap(key, true).values().iterator();
+    /** Moves forward through the entries. Each method returns the next one, or null at the end. */
+    private final class Cursor {
+        /** A device has few addresses, and passing them costs less than a search of the tree. */
+        private static final int MAX_PASSED = 4;
+
+        private Iterator<RetainedMessage> rest = Collections.emptyIterator();
+
+        @Nullable RetainedMessage next() {
+            return rest.hasNext() ? rest.next() : null;
+        }
+
+        @Nullable RetainedMessage seek(String key) {
+            rest = entries.tailMap(key, true).values().iterator();
+            return next();
+        }
+
+        /** Like {@link #seek}, for a key after that of the last entry. */
+        @Nullable RetainedMessage skipTo(String key) {
+            for (int i = 0; i < MAX_PASSED; i++) {
+                RetainedMessage entry = next();
+                if (entry == null || compare(entry.key, key) >= 0) {
+                    return entry;
+                }
+            }
+            return seek(key);
+        }
     }
 
     private static String literalPrefix(String[] levels) {

@@ -109,6 +109,18 @@ class TopologyTest {
     }
 
     @Test
+    void carbonCopiesChangeTheRouteOfNoOtherMessageWithTheKey() throws Exception {
+        publish("", a, "1", Map.of("trace", "x"));
+        publish("", a, "2", Map.of("CC", List.of(b)));
+        publish("", a, "3", Map.of("trace", "y"));
+        publish("", a, "4", Map.of("BCC", List.of(b)));
+        publish("", a, "5");
+
+        assertThat(drain(a)).hasSize(5);
+        assertThat(drain(b)).containsExactly("2 from /" + a, "4 from /" + a);
+    }
+
+    @Test
     void exchangesPassOnAndAlternate() throws Exception {
         channel.exchangeDeclare("last", "fanout");
         channel.exchangeDeclare(

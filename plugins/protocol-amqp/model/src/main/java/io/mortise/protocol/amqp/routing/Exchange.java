@@ -45,11 +45,15 @@ public record Exchange(
         };
     }
 
-    /** Returns true if the routing key alone determines the route of a message without headers. */
+    /**
+     * Returns true if the routing key alone determines the route of a message without CC and BCC.
+     */
     boolean isDecidedByKey() {
         return switch (matching()) {
             case HEADERS, RANDOM, LOCAL_RANDOM -> false;
-            case CONSISTENT_HASH -> ExchangeArguments.hashProperty(arguments) == null;
+            case CONSISTENT_HASH ->
+                    ExchangeArguments.hashProperty(arguments) == null
+                            && arguments.get(ExchangeArguments.HASH_HEADER) == null;
             default -> true;
         };
     }

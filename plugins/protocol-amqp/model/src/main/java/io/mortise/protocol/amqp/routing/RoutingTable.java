@@ -390,8 +390,8 @@ public final class RoutingTable {
     }
 
     /**
-     * Returns true if the routing key alone determines the route of a message without headers, in
-     * this exchange and in every exchange that it may forward to.
+     * Returns true if the routing key alone determines the route of a message without CC and BCC,
+     * in this exchange and in every exchange that it may forward to.
      */
     public boolean isDecidedByKey(String exchange) {
         lock.readLock().lock();

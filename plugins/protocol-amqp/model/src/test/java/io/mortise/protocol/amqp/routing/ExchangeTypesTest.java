@@ -66,6 +66,7 @@ class ExchangeTypesTest {
         assertThat(queuesOf(i -> headers(Map.of("customer", i)))).hasSize(3);
         assertThat(queuesOf(i -> headers(Map.of("customer", new byte[] {(byte) i})))).hasSize(3);
         assertThat(queuesOf(_ -> BasicProperties.NONE)).hasSize(1);
+        assertThat(table.isDecidedByKey("x")).isFalse();
         table.removeExchange("x");
         for (String property : List.of("message_id", "correlation_id")) {
             declare(ExchangeType.CONSISTENT_HASH, Map.of("hash-property", property));

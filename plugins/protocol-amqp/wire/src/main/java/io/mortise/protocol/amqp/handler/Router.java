@@ -23,6 +23,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -61,7 +62,7 @@ public final class Router {
      * Authorizes and routes a message.
      *
      * @param givenKeys the routing keys, or null to add those of the headers CC and BCC to {@code
-     *     key}. A message with several keys must have headers
+     *     key}
      */
     public Targets targets(
             AmqpConnection client,
@@ -73,6 +74,11 @@ public final class Router {
         long table = host.table().version();
         long rules = access.version();
         access.entrance(client);
+        RoutingKeys named =
+                givenKeys == null && properties.has(Property.HEADERS)
+                        ? RoutingKeys.of(key, properties.headers())
+                        : givenKeys;
+        boolean hasOneKey = named == null || named.all().equals(List.of(key));
         int slot = slot(exchangeName, key);
         Known found = known[slot];
         if (found != null
@@ -82,18 +88,17 @@ public final class Router {
                 && found.routingKey.equals(key)
                 && found.principal.equals(client.principal())
                 && found.host.equals(client.host())
-                && !properties.has(Property.HEADERS)) {
+                && hasOneKey) {
             return found.targets;
         }
         Exchange exchange = exchange(client, exchangeName);
-        FieldTable headers = properties.headers();
-        RoutingKeys keys = givenKeys == null ? RoutingKeys.of(key, headers) : givenKeys;
+        RoutingKeys keys = named == null ? RoutingKeys.of(key, FieldTable.EMPTY) : named;
         access.writeKeys(client, host, exchange, keys.all());
         Targets targets = Targets.find(host, exchange, keys, properties);
         if (targets.copiesOfTopic()) {
             access.writeTopics(client, keys.all(), targets.chosen());
         }
-        if (headers.isEmpty() && host.table().isDecidedByKey(exchangeName)) {
+        if (hasOneKey && host.table().isDecidedByKey(exchangeName)) {
             known[slot] =
                     new Known(
                             client.principal(),

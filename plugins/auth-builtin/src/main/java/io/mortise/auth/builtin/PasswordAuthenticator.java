@@ -44,7 +44,14 @@ final class PasswordAuthenticator implements ProofAuthenticator {
     private final int iterations;
     private final RandomGenerator random;
     private final boolean anonymous;
-    private final WrongPasswords wrong;
+    private final CheckedPasswords wrong;
+
+    /**
+     * Lets devices that share a password share its hash. {@link #isExpensive} ignores it: guesses
+     * could otherwise be tested by the time of the answer, without waiting for their turn.
+     */
+    private final CheckedPasswords right;
+
     // A dummy hash that is checked for unknown users, so that the response takes the same time.
     private final PasswordHash dummyHash;
 
@@ -59,7 +66,8 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         this.iterations = iterations;
         this.random = random;
         this.anonymous = anonymous;
-        this.wrong = new WrongPasswords(random);
+        this.wrong = new CheckedPasswords(random);
+        this.right = new CheckedPasswords(random);
         this.dummyHash = PasswordHash.dummy(iterations, random);
     }
 
@@ -98,7 +106,9 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         if (wrong.contains(name, credential, password)) {
             return DENIED;
         }
-        if (matches(user, password) && user != null) {
+        if ((right.contains(name, credential, password) || matches(user, password))
+                && user != null) {
+            right.add(name, credential, password);
             return Verdict.accept(new Principal(user.tenant(), name, false));
         }
         wrong.add(name, credential, password);

@@ -19,6 +19,7 @@ import io.mortise.spi.testing.stubs.UserStoreStub;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -126,6 +127,33 @@ class PasswordAuthenticatorTest {
         add("alice", secret);
         assertThat(iterationsOf("alice")).containsExactly(ITERATIONS, ITERATIONS);
         assertThat(authenticator.isExpensive(credentials("alice", secret))).isTrue();
+    }
+
+    /** With a hash for each login, this would take about an hour. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void devicesThatShareAPasswordShareItsHash() {
+        var slow = new PasswordAuthenticator(users, 200_000, new SplittableRandom(7), false);
+        String credential = slow.encode("fleet".getBytes(StandardCharsets.UTF_8));
+        users.put(new UserStore.StoredUser(TenantId.DEFAULT, "device", credential));
+
+        for (int i = 0; i < 20_000; i++) {
+            assertThat(slow.authenticate(credentials("device", "fleet")).principal()).isNotNull();
+        }
+    }
+
+    @Test
+    void aSharedCheckWaitsForItsTurnAndEndsWithThePassword() {
+        add("alice", "secret");
+        add("bob", "other");
+        Credentials old = credentials("alice", "secret");
+        assertThat(authenticator.authenticate(old).principal()).isNotNull();
+        assertThat(authenticator.isExpensive(old)).isTrue();
+        assertThat(authenticator.authenticate(credentials("bob", "secret")).principal()).isNull();
+
+        add("alice", "new");
+
+        assertThat(authenticator.authenticate(old).principal()).isNull();
     }
 
     @Test

@@ -13,26 +13,26 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A cache of rejected passwords, so that a device that keeps sending the same wrong password does
- * not cost a slow hash each time. Entries are MACs under a random key that exists only in this
- * process. They never become stale, because the MAC includes the stored credential that the
- * password was checked against. Thread-safe.
+ * A cache of passwords whose check had the same result, so that a repeated one does not cost a slow
+ * hash each time. Entries are MACs under a random key that exists only in this process. They never
+ * become stale, because the MAC includes the stored credential that the password was checked
+ * against. Thread-safe.
  */
-final class WrongPasswords {
+final class CheckedPasswords {
     private static final int CAPACITY = 10_000;
     private static final String ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec key;
     private final Map<ByteBuffer, Boolean> known = new LinkedHashMap<>(16, 0.75f, true);
 
-    WrongPasswords(RandomGenerator random) {
+    CheckedPasswords(RandomGenerator random) {
         byte[] secret = new byte[32];
         random.nextBytes(secret);
         this.key = new SecretKeySpec(secret, ALGORITHM);
     }
 
     /**
-     * Returns true if this password was already rejected for this user and credential.
+     * Returns true if this password was added for this user and credential.
      *
      * @param credential the user's stored credential, or empty if the user does not exist
      */

@@ -676,6 +676,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 default -> {} // unrelated to security
             }
         }
+        revoked.addAll(logins.certified().removeRefused(after, records));
         if (AccessInvariants.isOpen(before) && !AccessInvariants.isOpen(after)) {
             LOG.info(
                     "Access control is active because users or rules exist: clients may do only"

@@ -14,6 +14,8 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.Principal;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Checks the identities that come from outside the broker: from a certificate or from an {@link
  * ExternalAuthenticator}.
@@ -33,14 +35,27 @@ final class ExternalIdentities {
             return deny("the certificate must have exactly one name of the kind in tls.login.user");
         } else if (!isValidName(name)) {
             return deny("the certificate's user name is reserved, too long or not printable");
-        } else if (!image.usersNamed(name).isEmpty()
-                && image.users().find(new UserKey(login.tenant(), name)) == null) {
-            return deny("the certificate names a stored user of another tenant");
-        } else if (Roles.held(image, login.tenant(), name).contains(Role.ADMINISTRATOR)) {
-            return deny("the certificate names an administrator, who needs a password");
         }
         var user = new Principal(login.tenant(), name, false);
-        return Verdict.accept(new Admission(user, Admission.UNLIMITED, login.groups()));
+        String conflict = conflict(user, image);
+        return conflict == null
+                ? Verdict.accept(new Admission(user, Admission.UNLIMITED, login.groups()))
+                : deny(conflict);
+    }
+
+    /** Returns true if the stored users and rules let a certificate name this user. */
+    static boolean mayBeCertified(Principal user, MetadataImage image) {
+        return conflict(user, image) == null;
+    }
+
+    private static @Nullable String conflict(Principal user, MetadataImage image) {
+        if (!image.usersNamed(user.name()).isEmpty()
+                && image.users().find(new UserKey(user.tenant(), user.name())) == null) {
+            return "the certificate names a stored user of another tenant";
+        }
+        return Roles.held(image, user.tenant(), user.name()).contains(Role.ADMINISTRATOR)
+                ? "the certificate names an administrator, who needs a password"
+                : null;
     }
 
     /** Returns true if credentials may leave the broker. Those of stored users never do. */

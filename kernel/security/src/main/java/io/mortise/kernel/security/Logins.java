@@ -85,6 +85,7 @@ final class Logins {
     private final boolean anonymous;
     private volatile boolean hasExternalLogins;
     private final AdmittedUsers admitted = new AdmittedUsers();
+    private final CertifiedUsers certified = new CertifiedUsers();
     private final AtomicInteger waiting = new AtomicInteger();
     private final Counter accepted;
     private final Counter recognized;
@@ -168,6 +169,10 @@ final class Logins {
 
     AdmittedUsers admitted() {
         return admitted;
+    }
+
+    CertifiedUsers certified() {
+        return certified;
     }
 
     VerifiedCredentials remembered() {
@@ -586,9 +591,10 @@ final class Logins {
 
         private void admit(Admission admission, boolean hasMembership) {
             accepted.add(1);
-            // Recorded before the last check, so a tenant's deletion either fails that check or
-            // finds the user.
-            Principal principal = admitted.intern(admission.principal());
+            // Recorded before the last check, so a tenant's deletion or a new role either fails
+            // that check or finds the user.
+            Principal shared = admitted.intern(admission.principal());
+            Principal principal = certificate == null ? shared : certified.intern(shared);
             boolean local = judge != null && judge.externalCalls() == null;
             if (local && !hasMembership && !admission.runsOut() && !principal.anonymous()) {
                 remembered.remember(mac, principal, changes);
@@ -598,6 +604,7 @@ final class Logins {
                     executor,
                     () -> {
                         if (isUserUnchanged(principal)
+                                && isCertificateStillAccepted(principal)
                                 && !inDeletedTenant.test(principal)
                                 && !(hasMembership && isRevoked(principal))) {
                             callback.completed(
@@ -608,6 +615,10 @@ final class Logins {
                             queue();
                         }
                     });
+        }
+
+        private boolean isCertificateStillAccepted(Principal user) {
+            return certificate == null || ExternalIdentities.mayBeCertified(user, metadata.image());
         }
 
         private boolean isRevoked(Principal user) {

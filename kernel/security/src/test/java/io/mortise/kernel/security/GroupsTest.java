@@ -50,6 +50,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
@@ -472,6 +473,70 @@ class GroupsTest extends SecurityFixture {
         for (String name : List.of("", "*", "ANONYMOUS", "a\nb", "x".repeat(256))) {
             assertThat(byCertificate("default", name)).isEqualTo("refused");
         }
+    }
+
+    /** Starts a login by certificate. Its principal is kept, as a connection keeps it. */
+    private void connectByCertificate(TenantId tenant, String name, Executor loop) {
+        security.identify(
+                new CertificateLogin(tenant, name, Set.of()),
+                credentials(null, null),
+                loop,
+                (admission, _) -> {
+                    if (admission != null) {
+                        connected.add(admission.principal());
+                    }
+                });
+        scheduler.runReady();
+    }
+
+    private void giveRole(String name, Role role) {
+        role.rules(TenantId.DEFAULT, name).forEach(rule -> done(rules.add(rule)));
+    }
+
+    @Test
+    void aCertificateLoginIsRevokedWhenItsUserBecomesAnAdministrator() {
+        user("bob", "x");
+        user("carl", "x");
+        connectByCertificate(TenantId.DEFAULT, "ann", Runnable::run);
+        connectByCertificate(TenantId.DEFAULT, "bob", Runnable::run);
+        connectByCertificate(new TenantId("acme"), "ann", Runnable::run);
+        revoked.clear();
+
+        giveRole("ann", Role.OPERATOR);
+        giveRole("carl", Role.ADMINISTRATOR);
+        assertThat(revoked).isEmpty();
+
+        giveRole("ann", Role.ADMINISTRATOR);
+        giveRole("bob", Role.ADMINISTRATOR);
+        assertThat(revoked).containsExactly(ANN, BOB);
+
+        rule(ALLOW, "User:bob", LITERAL, "orders", READ);
+        assertThat(revoked).as("later logins by password stay").hasSize(2);
+    }
+
+    @Test
+    void aCertificateLoginIsRevokedWhenAnotherTenantStoresItsName() {
+        var acme = new TenantId("acme");
+        connectByCertificate(acme, "bob", Runnable::run);
+
+        user("bob", "x");
+
+        assertThat(revoked).contains(new Principal(acme, "bob", false));
+    }
+
+    @Test
+    void aCertificateIsRefusedIfItsUserBecomesAnAdministratorDuringTheLogin() {
+        List<Runnable> loop = new ArrayList<>();
+        connectByCertificate(TenantId.DEFAULT, "ann", loop::add);
+        assertThat(loop).hasSize(1);
+
+        giveRole("ann", Role.ADMINISTRATOR);
+        while (!loop.isEmpty()) {
+            loop.removeFirst().run();
+            scheduler.runReady();
+        }
+
+        assertThat(connected).isEmpty();
     }
 
     @Test

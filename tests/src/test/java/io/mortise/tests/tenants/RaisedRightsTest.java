@@ -206,6 +206,26 @@ class RaisedRightsTest extends TenantFixture {
     }
 
     @Test
+    void aMissingTenantIsNamedToThoseWhoMayListTenants() throws Exception {
+        Account admin = user("lister", "administrator");
+        Account app = user("stranger", "none", "--resource topic *");
+        command(0, "tenant create present");
+        String topic = "{'name': 't'}";
+        String rule = "{'principal': 'User:x', 'pattern': 't'}";
+
+        assertThat(
+                        List.of(
+                                call(admin, 403, "POST", "/topics?tenant=absent", topic),
+                                call(admin, 403, "POST", "/rules?tenant=absent", rule),
+                                call(admin, 403, "DELETE", "/users/x?tenant=absent", "")))
+                .allMatch(it -> it.contains("there is no tenant 'absent'"));
+        assertThat(call(admin, 403, "POST", "/topics?tenant=present", topic))
+                .contains("needs the right");
+        assertThat(call(app, 403, "POST", "/topics?tenant=absent", topic))
+                .contains("needs the right");
+    }
+
+    @Test
     void theLastUserOrRuleStays(@TempDir Path folder) throws Exception {
         try (EmbeddedBroker own =
                 EmbeddedBroker.builder(folder).plugins("storage-segment").start()) {

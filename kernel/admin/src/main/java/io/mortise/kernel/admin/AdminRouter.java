@@ -30,9 +30,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Dispatches the administrative requests of a node to their handlers, and converts exceptions to
@@ -78,6 +80,7 @@ public final class AdminRouter implements Administration {
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicInteger takingTurns = new AtomicInteger();
     private final WorkingMemory memory = new WorkingMemory();
+    private volatile Predicate<TenantId> tenantExists = _ -> true;
 
     /** Creates a router with the routes that need no more than its arguments. */
     public AdminRouter(AdminServices services, AdminRole role) {
@@ -306,9 +309,18 @@ public final class AdminRouter implements Administration {
         return services.security();
     }
 
-    /** Returns the rights of a caller. */
+    /** Sets the test by which refusals recognize a missing tenant. It may be slow. */
+    void findTenantsWith(Predicate<TenantId> exists) {
+        tenantExists = exists;
+    }
+
+    /** Returns the rights of a caller, for one request. */
     public CallerRights rights(Caller caller) {
-        return new CallerRights(services.security(), caller);
+        Map<TenantId, Boolean> checked = new ConcurrentHashMap<>();
+        return new CallerRights(
+                services.security(),
+                caller,
+                tenant -> checked.computeIfAbsent(tenant, tenantExists::test));
     }
 
     private Response run(Caller caller, Request request, WorkingMemory.@Nullable Share share) {

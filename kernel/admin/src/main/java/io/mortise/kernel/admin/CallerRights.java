@@ -28,10 +28,17 @@ public final class CallerRights {
 
     private final BrokerSecurity security;
     private final Caller caller;
+    private final Predicate<TenantId> tenantExists;
 
     public CallerRights(BrokerSecurity security, Caller caller) {
+        this(security, caller, _ -> true);
+    }
+
+    /** Creates rights whose refusals name a tenant that does not exist. */
+    CallerRights(BrokerSecurity security, Caller caller, Predicate<TenantId> tenantExists) {
         this.security = security;
         this.caller = caller;
+        this.tenantExists = tenantExists;
     }
 
     /**
@@ -81,6 +88,13 @@ public final class CallerRights {
                     "the request concerns the whole broker, and needs a user of the tenant"
                             + " 'default'");
         }
+        if (hasTenant(type) && isVisiblyMissing(tenant)) {
+            // It is a matter of rights, because the owner's request would create the tenant.
+            security.refused(caller.principal(), caller.host(), operation, type, name);
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED,
+                    "there is no tenant '%s' (mortise tenant create)".formatted(tenant));
+        }
         if (!isConfined() && hasTenant(type) && in(tenant) == null) {
             return security.hasNamesake(caller.principal(), tenant)
                     ? new Refusal(
@@ -90,6 +104,13 @@ public final class CallerRights {
                     : refuse(Operation.READ, ResourceType.USER, "@" + tenant);
         }
         return refuse(operation, type, name);
+    }
+
+    /** Returns true if a tenant does not exist, and the caller may list the tenants. */
+    private boolean isVisiblyMissing(TenantId tenant) {
+        return !tenant.equals(ownTenant())
+                && allow(TenantId.DEFAULT, Operation.DESCRIBE, ResourceType.CLUSTER, BROKER)
+                && !tenantExists.test(tenant);
     }
 
     private Refusal refuse(Operation operation, ResourceType type, String name) {

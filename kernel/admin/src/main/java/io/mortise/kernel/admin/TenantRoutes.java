@@ -79,6 +79,7 @@ public final class TenantRoutes {
             QuotaUsage usage,
             Clock clock) {
         var routes = new TenantRoutes(metadata, protocols, contents, bans, usage, clock);
+        router.findTenantsWith(id -> routes.tenants.isIsolated(id) || routes.all().containsKey(id));
         Right alter = Right.toBroker(Operation.ALTER);
         router.route("GET", "/tenants", Right.toDescribeTenant(), routes::list);
         router.route("GET", "/tenants/{name}", Right.toDescribeTenant(), routes::describe);

@@ -21,11 +21,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A {@code FileLayer} for the files below one directory of the local file system. */
+/**
+ * A {@code FileLayer} for the files below one directory of the local file system. The directories
+ * that it creates are closed to all users but their owner and group, whatever the umask is.
+ */
 public final class DiskFileLayer implements FileLayer {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ);
     private static final Set<OpenOption> WRITE =
@@ -35,6 +39,7 @@ public final class DiskFileLayer implements FileLayer {
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
+    private static final int MODE_WITHOUT_OTHERS = 07770;
 
     private final Path root;
     private final FileAttribute<?>[] attributes;
@@ -124,6 +129,18 @@ public final class DiskFileLayer implements FileLayer {
             return children.filter(it -> Files.isDirectory(it) && !Files.isWritable(it))
                     .findFirst()
                     .orElse(null);
+        }
+    }
+
+    /** Closes a directory to all users but its owner and group, if it exists. */
+    public void closeToOthers(String directory) throws IOException {
+        Path folder = resolve(directory);
+        if (hasModes(folder) && Files.isDirectory(folder)) {
+            // The POSIX view would drop the set-group-ID bit, on which shared volumes rely.
+            int mode = (int) Files.getAttribute(folder, "unix:mode") & 07777;
+            if ((mode & ~MODE_WITHOUT_OTHERS) != 0) {
+                Files.setAttribute(folder, "unix:mode", mode & MODE_WITHOUT_OTHERS);
+            }
         }
     }
 
@@ -250,10 +267,21 @@ public final class DiskFileLayer implements FileLayer {
         if (parent != null) {
             createDurably(parent);
         }
-        Files.createDirectories(directory);
+        if (hasModes(directory)) {
+            Files.createDirectories(
+                    directory,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwxrwx---")));
+        } else {
+            Files.createDirectories(directory);
+        }
         if (parent != null) {
             forceDirectory(parent);
         }
+    }
+
+    private static boolean hasModes(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
     private static void forceDirectory(Path directory) throws IOException {

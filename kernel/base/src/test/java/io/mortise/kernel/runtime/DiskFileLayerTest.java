@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /** The real files are a file layer. */
@@ -28,6 +30,22 @@ class DiskFileLayerTest extends FileLayerSuite {
     @Override
     protected FileLayer open() throws IOException {
         return new DiskFileLayer(directory.resolve("new/root"));
+    }
+
+    @Test
+    void newDirectoriesAreClosedToOtherUsers() throws IOException {
+        var layer = new DiskFileLayer(directory.resolve("data"));
+        layer.createDirectories("metadata");
+        layer.below("logs/segment");
+
+        for (String name : List.of("", "metadata", "logs", "logs/segment")) {
+            assertThat(
+                            PosixFilePermissions.toString(
+                                    Files.getPosixFilePermissions(layer.root().resolve(name))))
+                    .as(name)
+                    .startsWith("rwx")
+                    .endsWith("---");
+        }
     }
 
     @Test

@@ -101,11 +101,13 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             if (properties == null) {
                 String fresh = clusterId == null ? newClusterId(random) : clusterId;
                 DirectoryProperties.write(files, version, member, fresh, nodeId, null);
+                PrivateFolders.close(files);
                 return new DataDirectory(files, fresh, nodeId, lock);
             }
             checkMembership(properties, where, member);
             String found = check(properties, where, nodeId, clusterId);
             var opened = new DataDirectory(files, found, nodeId, lock);
+            PrivateFolders.close(files);
             opened.raiseFormatVersion(properties.isOfMember() ? version : FORMAT_VERSION, where);
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -185,7 +187,9 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                             + " holds the data of a member or a single node; start a broker node"
                             + " with an empty --data directory");
         }
-        return lock(files, where);
+        Registration lock = lock(files, where);
+        PrivateFolders.close(files);
+        return lock;
     }
 
     private static Registration lock(FileLayer files, String where) {

@@ -108,6 +108,7 @@ final class DirectoryMounts {
             lock.close();
             throw failed;
         }
+        PrivateFolders.close(files);
         directory.mounted(id, files, lock);
     }
 

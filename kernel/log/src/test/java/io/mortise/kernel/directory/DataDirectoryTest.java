@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 
 final class DataDirectoryTest {
@@ -57,6 +58,25 @@ final class DataDirectoryTest {
         DataDirectory.openAsMember(new DiskFileLayer(folder), "data", 3, new Random(1)).close();
 
         assertThatThrownBy(this::open).hasMessageContaining("belongs to a member of a cluster");
+    }
+
+    @Test
+    void closesItsFoldersToOtherUsersAndLeavesTheRest() throws Exception {
+        for (String name : List.of("", "metadata", "logs", "cluster", "foreign")) {
+            Files.setAttribute(Files.createDirectories(folder.resolve(name)), "unix:mode", 02775);
+        }
+        Files.writeString(
+                folder.resolve("meta.properties"), "format.version=6\ncluster.id=x\nnode.id=3\n");
+
+        open().close();
+
+        assertThat(List.of(mode("metadata"), mode("logs"), mode("cluster"))).containsOnly("2770");
+        assertThat(List.of(mode(""), mode("foreign"))).containsOnly("2775");
+    }
+
+    private String mode(String name) throws Exception {
+        return Integer.toOctalString(
+                (int) Files.getAttribute(folder.resolve(name), "unix:mode") & 07777);
     }
 
     @Test

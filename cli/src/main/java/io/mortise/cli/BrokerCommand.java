@@ -109,6 +109,10 @@ abstract class BrokerCommand implements Callable<Integer> {
         return known;
     }
 
+    final boolean hasOption(String name) {
+        return spec != null && spec.findOption(name) != null;
+    }
+
     /** Returns standard output without escaping. The caller must escape user data. */
     final PrintWriter plainOut() {
         if (spec == null) {

@@ -45,7 +45,7 @@ final class ConnectorPositions extends BrokerCommand {
         String path = "/connectors/" + encoded(name) + "/positions";
         JsonNode answer;
         if (reset) {
-            answer = guard.deleteSilently(broker, path, false);
+            answer = guard.deleteSilently(this, broker, path, false);
         } else if (set.isEmpty()) {
             answer = broker.get(path);
         } else {

@@ -89,20 +89,22 @@ final class GuardOptions {
      * @param target a path, which may have a query
      */
     JsonNode delete(BrokerCommand command, ControlClient broker, String target, boolean force) {
-        return report(command, deleteSilently(broker, target, force));
+        return report(command, deleteSilently(command, broker, target, force));
     }
 
     /** Like {@link #delete}, but prints nothing. */
-    JsonNode deleteSilently(ControlClient broker, String target, boolean force) {
+    JsonNode deleteSilently(
+            BrokerCommand command, ControlClient broker, String target, boolean force) {
         if (!isUsed()) {
             return request(
+                    command,
                     broker,
                     "DELETE",
                     force ? AdminApi.withParameter(target, "force", "true") : target,
                     null);
         }
         ObjectNode body = addTo(ControlClient.MAPPER.createObjectNode(), force, false);
-        return request(broker, "POST", target.replaceFirst("\\?|$", "/delete$0"), body);
+        return request(command, broker, "POST", target.replaceFirst("\\?|$", "/delete$0"), body);
     }
 
     /**
@@ -116,11 +118,15 @@ final class GuardOptions {
             String method,
             String path,
             ObjectNode request) {
-        return report(command, request(broker, method, path, request));
+        return report(command, request(command, broker, method, path, request));
     }
 
     private static JsonNode request(
-            ControlClient broker, String method, String path, @Nullable ObjectNode body) {
+            BrokerCommand command,
+            ControlClient broker,
+            String method,
+            String path,
+            @Nullable ObjectNode body) {
         try {
             return broker.send(method, path, body);
         } catch (CommandFailure refused) {
@@ -131,7 +137,7 @@ final class GuardOptions {
             }
             throw CommandFailure.refused(
                     message
-                            + (message.contains("force")
+                            + (command.hasOption("--force")
                                     ? ". See --dry-run, --confirm and --force"
                                     : ". See --dry-run and --confirm"));
         }

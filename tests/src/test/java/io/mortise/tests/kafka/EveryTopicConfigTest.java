@@ -173,6 +173,11 @@ class EveryTopicConfigTest {
                 listed ->
                         assertThatThrownBy(() -> walk.set("listed", listed.name(), "true"))
                                 .hasCauseInstanceOf(InvalidConfigurationException.class));
+        walk.add(
+                "max.decompressed.message.bytes",
+                listed ->
+                        assertThatThrownBy(() -> walk.set("listed", listed.name(), "1000"))
+                                .hasCauseInstanceOf(InvalidConfigurationException.class));
         WITHOUT_EFFECT.forEach(
                 (config, value) -> walk.add(config, listed -> hasNone(listed, value)));
         create("listed", Map.of());

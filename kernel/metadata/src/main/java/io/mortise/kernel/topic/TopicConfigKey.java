@@ -66,6 +66,13 @@ enum TopicConfigKey {
             Integer.MAX_VALUE,
             "Largest record batch that Kafka clients may send; if not the default, also the largest"
                     + " payload in other protocols. Values above 100 MiB count as 100 MiB."),
+    MAX_DECOMPRESSED_MESSAGE_BYTES(
+            "max.decompressed.message.bytes",
+            "2147483639",
+            2_147_483_639,
+            2_147_483_639,
+            "Only Kafka's default is accepted. The records of a batch may have 64 MB when"
+                    + " decompressed."),
     DELIVERY_DELAY_MS(
             HeldMessages.DELAY_CONFIG,
             "0",

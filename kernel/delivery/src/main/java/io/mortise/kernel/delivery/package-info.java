@@ -5,7 +5,8 @@
  * io.mortise.kernel.delivery.feed.DeliveryLoop} for each event loop and tenant owns the delivery
  * state, so that state needs no locks. Topics and partitions are accessed only through the SPI.
  *
- * <p>Imports {@code delivery.append}, {@code delivery.read}, {@code postings}, {@code routing}.
+ * <p>Imports {@code delivery.append}, {@code delivery.message}, {@code delivery.read}, {@code
+ * postings}, {@code routing}.
  *
  * <ul>
  *   <li>A slow subscriber uses no additional memory and misses no QoS 1 message ({@code

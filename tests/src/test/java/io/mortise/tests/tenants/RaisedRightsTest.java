@@ -51,6 +51,8 @@ class RaisedRightsTest extends TenantFixture {
         call(app, 401, "GET", "/api/overview", "");
         call(app, 403, "PUT", "/tenants/mine", "{}");
         call(app, 403, "POST", "/backups", "{}");
+        call(app, 403, "GET", "/audit", "");
+        call(user("auditor", "reader"), 200, "GET", "/audit", "");
         call(app, 403, "DELETE", "/clients/any", "");
         call(app, 200, "POST", "/topics", "{'name': 'of-app'}");
 

@@ -41,11 +41,12 @@ public final class ClientResources {
 
     /**
      * Returns true if an operation on a cluster resource administers the broker, so that {@code
-     * all} does not allow it. That is any use of RabbitMQ's tags, and any change of the broker or
-     * its clients through the HTTP API.
+     * all} does not allow it. That is any use of RabbitMQ's tags or the audit log, and any change
+     * of the broker or its clients through the HTTP API.
      */
     public static boolean isAdministrative(Operation operation, String name) {
         return name.equals("management")
+                || name.equals("audit")
                 || name.startsWith(OTHER_TAGS)
                 || (operation != Operation.DESCRIBE
                         && (name.equals("broker") || name.equals("clients")));

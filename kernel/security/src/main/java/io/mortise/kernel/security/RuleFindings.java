@@ -47,7 +47,7 @@ public final class RuleFindings {
                 && (rule.isForGroup() || Roles.held(image, rule.tenant(), name).isEmpty())) {
             return principal
                     + " has a wildcard rule for the cluster, which will not allow RabbitMQ's"
-                    + " management API or changes of the broker";
+                    + " management API, the audit log or changes of the broker";
         }
         boolean namesOneUser =
                 !rule.isForGroup()

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Starts a broker of its own with random versions of users.yaml. The model knows only the latest
- * version, so nothing of an earlier one may remain.
+ * version and the denials of the earlier ones, so nothing else may remain.
  */
 final class UsersFileEdits {
     private static final String PATH = "users.yaml";
@@ -45,6 +45,9 @@ final class UsersFileEdits {
     private final Map<User, String> users = new HashMap<>();
 
     private final List<Rule> rules = new ArrayList<>();
+
+    /** The denials of all versions. */
+    private final List<Rule> denials = new ArrayList<>();
 
     UsersFileEdits(
             Path folder, HttpClient http, Random random, Topology topology, Findings findings) {
@@ -91,13 +94,16 @@ final class UsersFileEdits {
                 Stream.of("allow", "allow", "deny")
                         .filter(_ -> random.nextInt(3) == 0)
                         .distinct()
-                        .forEach(
-                                it ->
-                                        rules.add(
-                                                Rule.of(
-                                                        principal,
-                                                        it + " read topic literal " + topic)));
+                        .forEach(it -> addRule(it, principal, topic));
             }
+        }
+    }
+
+    private void addRule(String effect, String principal, String topic) {
+        Rule rule = Rule.of(principal, effect + " read topic literal " + topic);
+        rules.add(rule);
+        if (effect.equals("deny")) {
+            denials.add(rule);
         }
     }
 
@@ -118,7 +124,9 @@ final class UsersFileEdits {
 
     /** Tries both passwords that the name can have had. */
     private void compare(EmbeddedBroker broker, String name, String file) throws Exception {
-        var model = new ReferenceModel(rules, topology);
+        var model =
+                new ReferenceModel(
+                        Stream.concat(rules.stream(), denials.stream()).toList(), topology);
         User user =
                 users.keySet().stream().filter(it -> it.name().equals(name)).findAny().orElse(null);
         for (String password : List.of(name + 0, name + 1)) {

@@ -88,6 +88,13 @@ public final class UsersImport {
         var differences = new UsersFileDifferences(file, before, security, administrator);
         var edits = new UsersFileEdits(file, before, previous, differences);
         apply(edits.changes());
+        for (AccessRule denial : edits.keptDenials()) {
+            LOG.warn(
+                    "users.yaml no longer has the {}. A denial stays until you run 'mortise acl"
+                            + " delete {}'",
+                    describe(denial),
+                    denial.id());
+        }
         edits.supplied(encodedDigest(file)).store(metadata);
         if (previous.digest() == null) {
             log(

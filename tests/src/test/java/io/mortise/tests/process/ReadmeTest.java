@@ -105,8 +105,10 @@ class ReadmeTest {
             assertThat(broker.ready()).isTrue();
         } else if (command.equals("edge/bin/mortise start")) {
             terminal.stopAll();
+            // The training of an AOT cache would outlive the test, and write into its folder.
             terminal.start(
-                    "exec env MORTISE_CONF=$PWD/edge/conf MORTISE_DATA=$PWD/edge/data"
+                    "exec env MORTISE_AOT=off MORTISE_CONF=$PWD/edge/conf"
+                            + " MORTISE_DATA=$PWD/edge/data"
                             + " MORTISE_LISTENERS__MQTT__PORT=%d %s"
                                     .formatted(broker.mqttPort(), command));
             terminal.run("./mortise status --wait 180 --data edge/data");

@@ -431,6 +431,7 @@ paths:
         - {$ref: '#/components/parameters/bundleId'}
         - {$ref: '#/components/parameters/signature'}
         - {$ref: '#/components/parameters/file'}
+        - {$ref: '#/components/parameters/uploaded'}
         - {name: upgrade, in: query, schema: {type: boolean}, description: Replace the installed version}
       requestBody: {description: The bundle, content: {application/octet-stream: {}}}
       responses:
@@ -448,6 +449,7 @@ paths:
         - {$ref: '#/components/parameters/bundleId'}
         - {$ref: '#/components/parameters/signature'}
         - {$ref: '#/components/parameters/file'}
+        - {$ref: '#/components/parameters/uploaded'}
       requestBody: {description: The bundle, content: {application/octet-stream: {}}}
       responses:
         '200':
@@ -1368,6 +1370,7 @@ components:
       description: The id of a plugin shipped with the broker, whose bundle is used instead of a request body
     signature: {name: signature, in: query, schema: {type: string}, description: 'The Ed25519 signature of the bundle, in Base64'}
     file: {name: file, in: query, schema: {type: string}, description: The name of the bundle to use in messages}
+    uploaded: {name: uploaded, in: query, schema: {type: string}, description: Set by a member that forwards a large bundle; its hash}
     name: {name: name, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
     engine: {name: engine, in: path, required: true, schema: {type: string}}

@@ -38,6 +38,7 @@ import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
@@ -50,6 +51,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.stubs.SecurityStub;
 import io.mortise.spi.transaction.Transaction;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -109,8 +111,15 @@ final class PluginTransactionTest {
         var metrics = new TestMetrics();
         var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
         var services =
-                new DeliveryServices(storage.topics(), new Rules(), clock, scheduler, postings)
-                        .withStorageQuota(_ -> storageFull);
+                new DeliveryServices(
+                        storage.topics(),
+                        new Rules(),
+                        clock,
+                        scheduler,
+                        PooledByteBufAllocator.DEFAULT,
+                        postings,
+                        MemoryBudget.UNLIMITED,
+                        _ -> storageFull);
         publisher =
                 new BrokerMessages(
                                 new LoopContexts(

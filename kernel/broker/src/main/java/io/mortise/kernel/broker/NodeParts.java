@@ -31,6 +31,7 @@ import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.topic.BrokerTopics;
+import io.netty.buffer.PooledByteBufAllocator;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -246,9 +247,14 @@ public final class NodeParts {
                                         environment.metrics().kernel()),
                                 Postings::close);
         return new DeliveryServices(
-                        topics, security, environment.clock(), environment.scheduler(), postings)
-                .with(node.memory())
-                .withStorageQuota(quotas::checkStorage);
+                topics,
+                security,
+                environment.clock(),
+                environment.scheduler(),
+                PooledByteBufAllocator.DEFAULT,
+                postings,
+                node.memory(),
+                quotas::checkStorage);
     }
 
     public static void registerAuthenticators(NodeCore node, BrokerSecurity security) {

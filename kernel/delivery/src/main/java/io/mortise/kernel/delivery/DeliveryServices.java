@@ -46,7 +46,7 @@ public record DeliveryServices(
         DecompressedBatches decompressed,
         StorageQuota storageQuota,
         SubscribedFilters filters) {
-    /** Creates the services with an unlimited memory budget and no quota. */
+    /** Creates the services with new caches and no store for delayed messages. */
     public DeliveryServices(
             Topics topics,
             Security security,
@@ -54,7 +54,8 @@ public record DeliveryServices(
             Scheduler scheduler,
             ByteBufAllocator buffers,
             Postings postings,
-            @Nullable HeldMessages held) {
+            MemoryBudget memory,
+            StorageQuota storageQuota) {
         this(
                 topics,
                 security,
@@ -62,16 +63,16 @@ public record DeliveryServices(
                 scheduler,
                 buffers,
                 postings,
-                held,
-                MemoryBudget.UNLIMITED,
+                null,
+                memory,
                 new AppendOrder(clock),
                 new ReadAheadCache(clock),
                 new DecompressedBatches(clock),
-                StorageQuota.NONE,
+                storageQuota,
                 new SubscribedFilters());
     }
 
-    /** Creates the services without a store for delayed messages. */
+    /** Creates the services with an unlimited memory budget and no quota. */
     public DeliveryServices(
             Topics topics,
             Security security,
@@ -79,10 +80,18 @@ public record DeliveryServices(
             Scheduler scheduler,
             ByteBufAllocator buffers,
             Postings postings) {
-        this(topics, security, clock, scheduler, buffers, postings, null);
+        this(
+                topics,
+                security,
+                clock,
+                scheduler,
+                buffers,
+                postings,
+                MemoryBudget.UNLIMITED,
+                StorageQuota.NONE);
     }
 
-    /** Creates the services with Netty's pooled allocator and no store for delayed messages. */
+    /** Creates the services with Netty's pooled allocator, and without limits. */
     public DeliveryServices(
             Topics topics, Security security, Clock clock, Scheduler scheduler, Postings postings) {
         this(topics, security, clock, scheduler, PooledByteBufAllocator.DEFAULT, postings);
@@ -103,42 +112,6 @@ public record DeliveryServices(
                 readAhead,
                 decompressed,
                 storageQuota,
-                filters);
-    }
-
-    /** Returns the same services with a memory budget. */
-    public DeliveryServices with(MemoryBudget budget) {
-        return new DeliveryServices(
-                topics,
-                security,
-                clock,
-                scheduler,
-                buffers,
-                postings,
-                held,
-                budget,
-                order,
-                readAhead,
-                decompressed,
-                storageQuota,
-                filters);
-    }
-
-    /** Returns the same services with the tenants' quotas of stored bytes. */
-    public DeliveryServices withStorageQuota(StorageQuota quota) {
-        return new DeliveryServices(
-                topics,
-                security,
-                clock,
-                scheduler,
-                buffers,
-                postings,
-                held,
-                memory,
-                order,
-                readAhead,
-                decompressed,
-                quota,
                 filters);
     }
 }

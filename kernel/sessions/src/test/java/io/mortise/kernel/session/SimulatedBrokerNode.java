@@ -15,6 +15,7 @@ import io.mortise.kernel.stream.Encoded;
 import io.mortise.kernel.stream.Op;
 import io.mortise.kernel.stream.Uplink;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.netty.buffer.Unpooled;
 
@@ -69,7 +70,9 @@ final class SimulatedBrokerNode {
         this.world = world;
         this.scheduler = new SurvivingScheduler(world.clock, world.scheduler);
         this.topics = new MemoryTopics(scheduler);
-        DeliveryServices services = world.newServices(topics, scheduler, new VolatileFileLayer());
+        DeliveryServices services =
+                world.newServices(
+                        topics, scheduler, new VolatileFileLayer(), MemoryBudget.UNLIMITED);
         this.uplink = new Uplink(scheduler::execute);
         this.mirrors = new Mirrors(services, uplink, topics::opened, 20_000, world.metrics);
         this.sessions =

@@ -16,6 +16,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,10 @@ import java.util.stream.LongStream;
 class StateFollowerTest {
     private final World world = new World(1);
     private final DeliveryServices services =
-            world.services.with(
+            world.newServices(
+                    world.topics,
+                    world.scheduler,
+                    new VolatileFileLayer(),
                     (MemoryBudget)
                             Proxy.newProxyInstance(
                                     MemoryBudget.class.getClassLoader(),

@@ -32,6 +32,7 @@ import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
@@ -156,14 +157,21 @@ final class World {
         return node == null ? scheduler : node.scheduler;
     }
 
-    DeliveryServices newServices(Topics of, Scheduler on, VolatileFileLayer files) {
+    DeliveryServices newServices(
+            Topics of, Scheduler on, VolatileFileLayer files, MemoryBudget memory) {
         // so small that even short histories meet them
         Postings postings = new Postings(of, on, files, metrics, 2, 2_000);
         Refusal full = new Refusal(Reason.QUOTA_EXCEEDED, "the storage is full");
         boolean active = on.equals(scheduler);
-        return new DeliveryServices(of, new Rules(), clock, on, buffers, postings)
-                .withStorageQuota(
-                        _ -> (active ? storageIsFull : storageIsFullOnBrokerNode) ? full : null);
+        return new DeliveryServices(
+                of,
+                new Rules(),
+                clock,
+                on,
+                buffers,
+                postings,
+                memory,
+                _ -> (active ? storageIsFull : storageIsFullOnBrokerNode) ? full : null);
     }
 
     /** The components of one node. */
@@ -192,7 +200,7 @@ final class World {
 
     private Node newNode(@Nullable KeyValueSpace index) {
         DeliveryServices own =
-                newServices(storage.topics(), scheduler, postingsFiles).with(new Memory());
+                newServices(storage.topics(), scheduler, postingsFiles, new Memory());
         if (holdsMessages) {
             own =
                     own.with(

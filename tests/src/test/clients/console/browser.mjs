@@ -63,9 +63,14 @@ page.on("response", (response) => {
     complaints.push(`${response.status()} of ${response.url()}`);
 });
 
+/** Accepts refusals from now until the next `refused` has ended. */
+export function expectRefusals() {
+  refusalExpected = true;
+}
+
 /** Runs steps in which the broker refuses something. */
 export async function refused(steps) {
-  refusalExpected = true;
+  expectRefusals();
   await steps().finally(() => (refusalExpected = false));
 }
 

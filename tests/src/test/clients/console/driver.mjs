@@ -7,7 +7,7 @@
 import { createInterface } from "node:readline";
 import * as actions from "./actions.mjs";
 import * as attention from "./attention.mjs";
-import { browser, complaints, page } from "./browser.mjs";
+import { browser, complaints, expectRefusals, page } from "./browser.mjs";
 import * as cluster from "./cluster.mjs";
 import * as fleet from "./fleet.mjs";
 import * as hostile from "./hostile.mjs";
@@ -38,6 +38,7 @@ const steps = {
   ...profile,
   ...queries,
   ...walks,
+  expectRefusals,
 };
 
 for await (const line of createInterface({ input: process.stdin })) {

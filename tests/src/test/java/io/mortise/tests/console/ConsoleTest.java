@@ -470,6 +470,7 @@ final class ConsoleTest {
     void offersEachRoleItsActionsUntilTheSessionEnds() throws Exception {
         browser.step("roles");
         browser.step("visit", "nowhere");
+        browser.step("expectRefusals"); // The console checks its session in the background.
         broker.command("user", "delete", "ada");
         browser.step("theSessionEnds");
     }

@@ -145,7 +145,7 @@ final class ElectionSafetyTest {
         first.log().transferLeadership(Set.of());
 
         Await.until(
-                "the status named the new leader when each member was told",
+                "every member has announced the new leader",
                 () ->
                         nodes.stream()
                                 .filter(it -> it.elected && !it.equals(first))

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Starts a broker of its own with random versions of users.yaml. The model knows only the latest
- * version and the denials of the earlier ones, so nothing else may remain.
+ * version, so nothing of the earlier ones may remain.
  */
 final class UsersFileEdits {
     private static final String PATH = "users.yaml";
@@ -45,9 +45,6 @@ final class UsersFileEdits {
     private final Map<User, String> users = new HashMap<>();
 
     private final List<Rule> rules = new ArrayList<>();
-
-    /** The denials of all versions. */
-    private final List<Rule> denials = new ArrayList<>();
 
     UsersFileEdits(
             Path folder, HttpClient http, Random random, Topology topology, Findings findings) {
@@ -100,11 +97,7 @@ final class UsersFileEdits {
     }
 
     private void addRule(String effect, String principal, String topic) {
-        Rule rule = Rule.of(principal, effect + " read topic literal " + topic);
-        rules.add(rule);
-        if (effect.equals("deny")) {
-            denials.add(rule);
-        }
+        rules.add(Rule.of(principal, effect + " read topic literal " + topic));
     }
 
     /** The administrator stays, because a file cannot remove the last user. */
@@ -119,14 +112,13 @@ final class UsersFileEdits {
                             TenantOwner.credential(user.getValue()),
                             "groups: " + user.getKey().groups()));
         }
-        return "{users: %s, rules: %s}".formatted(entries, rules.stream().map(Rule::json).toList());
+        return "{users: %s, rules: %s}\n..."
+                .formatted(entries, rules.stream().map(Rule::json).toList());
     }
 
     /** Tries both passwords that the name can have had. */
     private void compare(EmbeddedBroker broker, String name, String file) throws Exception {
-        var model =
-                new ReferenceModel(
-                        Stream.concat(rules.stream(), denials.stream()).toList(), topology);
+        var model = new ReferenceModel(rules, topology);
         User user =
                 users.keySet().stream().filter(it -> it.name().equals(name)).findAny().orElse(null);
         for (String password : List.of(name + 0, name + 1)) {

@@ -32,9 +32,15 @@ import java.util.TreeSet;
  *     recognizes them
  * @param variables the environment variables from which secrets were read
  * @param files the absolute paths of the files from which secrets were read
+ * @param complete true if the file is known not to be cut off, because it has YAML's end marker
+ *     {@code ...}, or because a program has built it
  */
 public record UsersFile(
-        List<NewUser> users, List<AccessRule> rules, Set<String> variables, Set<Path> files) {
+        List<NewUser> users,
+        List<AccessRule> rules,
+        Set<String> variables,
+        Set<Path> files,
+        boolean complete) {
     public UsersFile {
         users = List.copyOf(users);
         rules = List.copyOf(rules);
@@ -42,7 +48,13 @@ public record UsersFile(
         files = Set.copyOf(files);
     }
 
-    /** Creates a file without references. */
+    /** Creates a complete file. */
+    public UsersFile(
+            List<NewUser> users, List<AccessRule> rules, Set<String> variables, Set<Path> files) {
+        this(users, rules, variables, files, true);
+    }
+
+    /** Creates a complete file without references. */
     public UsersFile(List<NewUser> users, List<AccessRule> rules) {
         this(users, rules, Set.of(), Set.of());
     }
@@ -147,7 +159,8 @@ public record UsersFile(
             rules.addAll(rules(section));
         }
         root.done();
-        return new UsersFile(users, rules, secrets.readVariables(), secrets.readFiles());
+        boolean complete = text.lines().anyMatch(it -> it.stripTrailing().equals("..."));
+        return new UsersFile(users, rules, secrets.readVariables(), secrets.readFiles(), complete);
     }
 
     private static NewUser user(Section section, SecretValues secrets) throws ConfigException {

@@ -26,8 +26,9 @@ final class ExternalIdentities {
     private ExternalIdentities() {}
 
     /**
-     * Returns the verdict on a certificate. It may name a stored user of the listener's tenant, but
-     * no administrator, because whoever requests a certificate usually chooses its name.
+     * Returns the verdict on a certificate. A certificate may name a stored user of the listener's
+     * tenant. It must not name an administrator, because the applicant usually chooses the
+     * certificate's subject.
      */
     static Verdict ofCertificate(CertificateLogin login, MetadataImage image) {
         String name = login.user();

@@ -13,7 +13,6 @@ import io.mortise.kernel.security.ImportChanges.UserUpdate;
 import io.mortise.kernel.security.SecretComparison.Match;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
-import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
@@ -49,7 +48,6 @@ final class UsersFileEdits {
     private final Set<Principal> removedUsers = new LinkedHashSet<>();
     private final Set<AccessRule> addedRules = new LinkedHashSet<>();
     private final Set<AccessRule> removedRules = new LinkedHashSet<>();
-    private final Set<AccessRule> keptDenials = new LinkedHashSet<>();
     private final Map<Principal, SuppliedAccess.User> suppliedUsers = new HashMap<>();
     private final Set<String> suppliedRules = new HashSet<>();
 
@@ -179,15 +177,7 @@ final class UsersFileEdits {
                         .collect(toSet());
         differences.extraRules().stream()
                 .filter(it -> previous.rules().contains(it.id()) || grants.contains(it))
-                .forEach(it -> (it.effect() == Effect.DENY ? keptDenials : removedRules).add(it));
-    }
-
-    /**
-     * Returns the denials that the file no longer has. They stay as if a command had added them,
-     * because a file that was cut off is still valid YAML, and must open no access.
-     */
-    List<AccessRule> keptDenials() {
-        return List.copyOf(keptDenials);
+                .forEach(removedRules::add);
     }
 
     private void keepLastAdministrator() {

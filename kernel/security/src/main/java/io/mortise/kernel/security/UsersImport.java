@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /**
@@ -79,22 +80,19 @@ public final class UsersImport {
      *
      * @param administrator the user that the environment defines, or null; it keeps its rules
      */
-    public void applyEdits(UsersFile file, @Nullable String administrator) {
+    public void applyEdits(UsersFile listed, @Nullable String administrator) {
+        if (listed.users().isEmpty() && listed.rules().isEmpty()) {
+            return;
+        }
         MetadataImage before = metadata.image();
         SuppliedAccess previous = SuppliedAccess.of(before);
-        if ((file.users().isEmpty() && file.rules().isEmpty()) || isUnchanged(file, previous)) {
+        UsersFile file = guarded(listed, it -> previous.rules().contains(it.id()));
+        if (isUnchanged(file, previous)) {
             return;
         }
         var differences = new UsersFileDifferences(file, before, security, administrator);
         var edits = new UsersFileEdits(file, before, previous, differences);
         apply(edits.changes());
-        for (AccessRule denial : edits.keptDenials()) {
-            LOG.warn(
-                    "users.yaml no longer has the {}. A denial stays until you run 'mortise acl"
-                            + " delete {}'",
-                    describe(denial),
-                    denial.id());
-        }
         edits.supplied(encodedDigest(file)).store(metadata);
         if (previous.digest() == null) {
             log(
@@ -106,6 +104,18 @@ public final class UsersImport {
                     differences.extraRules(),
                     UsersImport::describe);
         }
+    }
+
+    private UsersFile guarded(UsersFile file, Predicate<AccessRule> removable) {
+        var guard = new CutOffGuard(file, metadata.image(), removable);
+        List<AccessRule> kept = guard.keptRules();
+        if (!kept.isEmpty()) {
+            LOG.warn(
+                    "users.yaml lifts restrictions, but may be cut off. If it is complete, add"
+                            + " '...' as its last line, and restart");
+            log("Keeping the {}", kept, UsersImport::describe);
+        }
+        return guard.guardedFile();
     }
 
     private boolean isUnchanged(UsersFile file, SuppliedAccess previous) {
@@ -129,7 +139,8 @@ public final class UsersImport {
      *
      * @param administrator the user that the environment defines, or null; it keeps its rules
      */
-    public void replaceAll(UsersFile file, @Nullable String administrator) {
+    public void replaceAll(UsersFile listed, @Nullable String administrator) {
+        UsersFile file = guarded(listed, it -> !it.equals(PLACEHOLDER));
         var differences = new UsersFileDifferences(file, metadata.image(), security, administrator);
         List<UserUpdate> updates = new ArrayList<>();
         for (NewUser user : file.users()) {

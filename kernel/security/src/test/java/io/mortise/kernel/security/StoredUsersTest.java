@@ -61,30 +61,6 @@ final class StoredUsersTest extends SecurityFixture {
     }
 
     @Test
-    void aFileThatIsCutOffOpensNoAccess() throws Exception {
-        String kept =
-                """
-                users: [{name: ann, credential: x}]
-                rules:
-                  - {principal: 'User:ann', pattern: t}
-                """;
-        String whole = kept + "  - {effect: deny, principal: 'User:*', pattern: t/secret}";
-        try (var broker = new ImportFixture()) {
-            broker.imports.applyEdits(UsersFile.read("users.yaml", whole), null);
-            broker.imports.applyEdits(UsersFile.read("users.yaml", kept), null);
-            assertThat(broker.annMayRead("t/secret")).isFalse();
-
-            var rules = new AccessRules(broker.metadata);
-            String denial = UsersFile.read("users.yaml", whole).rules().getLast().id();
-            rules.remove(denial, null).toCompletableFuture().join();
-            assertThat(broker.annMayRead("t/secret")).isTrue();
-
-            broker.imports.applyEdits(UsersFile.read("users.yaml", whole), null);
-            assertThat(broker.annMayRead("t/secret")).isFalse();
-        }
-    }
-
-    @Test
     void importedUserNeverLacksTheDenialOfItsGroup() throws Exception {
         UsersFile everyone =
                 UsersFile.read("users.yaml", "rules: [{principal: 'User:*', pattern: t}]");

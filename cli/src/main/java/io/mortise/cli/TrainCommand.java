@@ -12,7 +12,7 @@ import java.nio.file.Path;
 /** The help of the {@code train} command, which the launcher runs. */
 @Command(
         name = "train",
-        description = "Makes the AOT cache in lib/cache, with which every start is quick.",
+        description = "Makes the AOT caches in lib/cache, which speed up starts and commands.",
         footer = {
             "",
             "Runs a broker of its own on free ports; yours may run meanwhile.",

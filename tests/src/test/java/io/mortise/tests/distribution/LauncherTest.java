@@ -151,7 +151,7 @@ final class LauncherTest {
     void aCacheOfOtherJarsIsNotUsedAndTrainingReplacesIt() throws Exception {
         environment = Map.of("MORTISE_JAVA_OPTS", "-Xmx300m");
         mortise("on", "train");
-        Path old = onlyFile(home.resolve("lib/cache"));
+        Path old = onlyCache("kernel");
         jar(
                 "kernel/mortise-kernel.jar",
                 "io.mortise.kernel",
@@ -160,7 +160,19 @@ final class LauncherTest {
         start();
         assertThat(awaitCache()).as("made by a start without one").isRegularFile();
         mortise("on", "train");
-        assertThat(onlyFile(home.resolve("lib/cache"))).isNotEqualTo(old);
+        assertThat(onlyCache("kernel")).isNotEqualTo(old);
+    }
+
+    @Test
+    void aCommandUsesOnlyTheCacheOfItsJars() throws Exception {
+        assertThat(mortise("on", "status").output()).doesNotContain("-XX:AOTCache");
+        mortise("on", "train");
+
+        assertThat(mortise("on", "status").output())
+                .contains("cli[status]", "-XX:AOTCache=" + onlyCache("cli"));
+        assertThat(mortise("off", "status").output()).doesNotContain("-XX:AOTCache");
+        jar("cli/mortise-cli.jar", "io.mortise.cli", "Main", "System.out.println(\"new\");");
+        assertThat(mortise("on", "status").output()).isEqualTo("new\n");
     }
 
     @Test
@@ -371,6 +383,7 @@ final class LauncherTest {
                 }
                 """;
         jar("cli/training.jar", "io.mortise.cli.training", "Training", body);
+        jar("cli/command-training.jar", "io.mortise.cli.training", "CommandTraining", "");
     }
 
     /** A jar below lib/ with one class, whose main method has this body. */
@@ -400,9 +413,10 @@ final class LauncherTest {
         }
     }
 
-    private static Path onlyFile(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            List<Path> found = files.toList();
+    private Path onlyCache(String part) throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("lib/cache"))) {
+            List<Path> found =
+                    files.filter(it -> it.getFileName().toString().startsWith(part)).toList();
             assertThat(found).hasSize(1);
             return found.getFirst();
         }

@@ -57,7 +57,11 @@ final class TrainingTest {
                 .isEqualTo(forClusters);
         try (Stream<Path> caches = Files.list(staged.resolve("lib/cache"))) {
             String cache =
-                    Files.readString(caches.findFirst().orElseThrow(), StandardCharsets.ISO_8859_1);
+                    Files.readString(
+                            caches.filter(it -> it.getFileName().toString().startsWith("kernel"))
+                                    .findFirst()
+                                    .orElseThrow(),
+                            StandardCharsets.ISO_8859_1);
             assertThat(cache.contains("ratis/grpc/server/GrpcLogAppender$StreamObservers"))
                     .isEqualTo(forClusters);
         }
@@ -87,6 +91,16 @@ final class TrainingTest {
                         .asString()
                         .endsWith("source: shared objects file");
             }
+            assertThat(
+                            run(
+                                    "env",
+                                    "MORTISE_AOT=on",
+                                    "JDK_JAVA_OPTIONS=-Xlog:class+load",
+                                    home + "/bin/mortise",
+                                    "status",
+                                    "--data",
+                                    broker.data().toString()))
+                    .contains("io.mortise.cli.StatusCommand source: shared objects file");
             broker.command("plugin", "stop", "protocol-kafka");
             assertThat(broker.command("plugin", "doctor"))
                     .as("classes from the cache unload like others")

@@ -198,7 +198,8 @@ rules: [{principal: 'User:b-other@$T', pattern: a-orders}, {effect: deny, princi
 
         @Override
         public synchronized JsonNode send(String method, String path, @Nullable JsonNode body) {
-            if (method.equals("GET") || path.contains("/validate")) {
+            boolean isPreview = body != null && body.path("preview").asBoolean();
+            if (method.equals("GET") || path.contains("/validate") || isPreview) {
                 return target.send(method, path, body);
             } else if (remainingChanges == 0) {
                 throw new ApiException(ApiException.NO_RESPONSE, MESSAGE);

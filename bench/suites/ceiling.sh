@@ -39,15 +39,26 @@ thread_shares() { # TIMES_BEFORE: prints the share of all threads but the JIT co
         !/Compiler/ {own += used; if (used > most) {most = used; name = $3}} END {print own / all, name, 100 * most / own}' "$1" -
 }
 
-ceiling_row() { # TITLE FUNCTION ARGUMENTS...
-    local figures=$work/cluster/figures own_share busiest busiest_percent
-    "${@:2}" "$first_seconds" >&2
+# Appends the figures of one run to the file of its load. own_us is the CPU time without the JIT compilers.
+run_load() { # NAME
+    local figures own_share busiest percent
     thread_times > "$work/cluster/threads"
-    for _ in $(seq "$runs"); do "${@:2}" "$warmup"; done > "$figures"
-    read -r own_share busiest busiest_percent < <(thread_shares "$work/cluster/threads")
-    cat "$figures" >&2
-    awk -v "title=$1" -v "rate=$(of "$figures" rate)" -v "cpu=$(of "$figures" cpu_us)" -v "own=$own_share" -v "name=$busiest" -v "percent=$busiest_percent" \
-        'BEGIN {printf "| %s | %.0f | %.0f | %.0f %% | %.0f %% (`%s`) |\n", title, 1e6 / cpu / own, rate, rate * cpu / 1e4, percent, name}' | tee -a "$work/cluster/rows" >&2
+    ${loads[$1]} "$warmup" > "$work/cluster/figures"
+    figures=$(grep rate= "$work/cluster/figures")
+    read -r own_share busiest percent < <(thread_shares "$work/cluster/threads")
+    awk -v "rate=$(value "$figures" rate)" -v "cpu=$(value "$figures" cpu_us)" -v "own=$own_share" -v "rest=percent=$percent thread=$busiest" -v "name=$1" \
+        'BEGIN {print name, "rate=" rate, "own_us=" cpu * own, "use=" rate * cpu / 1e4, rest}' | tee -a "$work/cluster/$1" >&2
+}
+
+load_row() { # TITLE NAME
+    local file=$work/cluster/$2
+    printf '| %s | %s | %s | %.0f %% | %.0f %% (`%s`) |\n' "$1" "$(grouped "$(awk "BEGIN {printf \"%.0f\", 1e6 / $(of "$file" own_us)}")")" \
+        "$(grouped "$(printf %.0f "$(of "$file" rate)")")" "$(of "$file" use)" "$(of "$file" percent)" "$(value "$(tail -n 1 "$file")" thread)"
+}
+
+ratio_row() { # TITLE NAME OTHER-NAME: the median of the rounds, and their range
+    paste "$work/cluster/$2" "$work/cluster/$3" | sed -E 's/.*own_us=([^ ]*).*own_us=([^ ]*).*/\1 \2/' | awk '{print $1 / $2}' | sort -g |
+        awk -v "title=$1" '{v[NR] = $1} END {printf "| %s | %.2f (%.2f to %.2f) |\n", title, v[int((NR + 1) / 2)], v[1], v[NR]}'
 }
 
 start_broker_nodes() { # NODES...
@@ -82,7 +93,8 @@ END
 }
 
 ceiling() {
-    local id topic active answers
+    local id topic active answers name names=(kafka whole stubs four_nodes direct through_node amqp)
+    local -A loads
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
     rm -rf "$work/cluster"
@@ -97,22 +109,40 @@ ceiling() {
     active=$(leader_of mortise) pid=${node_pids[mortise$active]}
     for id in 0 1 2; do taskset -a -c -p $((id == active ? 0 : 1)) "${node_pids[mortise$id]}" > /dev/null; done
     taskset -c -p 1 $BASHPID > /dev/null
-    ceiling_row "Kafka batches of one record of 1 KB, to 48 partitions" kafka_batches
-    ceiling_row "Prepared Kafka batches of 300 B, to 240 partitions" prepared_batches whole "$(node_port "$active" kafka)"
-    ceiling_row "MQTT messages of 64 B, published and delivered at QoS 1" deliveries "$active"
-    ceiling_row "AMQP messages of 100 B, confirmed, delivered and acknowledged" acknowledgements
-    start_broker_nodes 3
-    ceiling_row "The MQTT messages, with all clients on a broker node" deliveries 3
-    start_devices 3
-    ceiling_row "New devices on a broker node, each with a persistent session, a will and a subscription" new_devices
+    start_broker_nodes 3 4 5 6
     start_journal_group
     on_node "$active" topic create packed --partitions 240 --config remote.storage.enable=true --config write.path=journal >&2
-    ceiling_row "Stubs of the prepared batches, through a broker node and a journal group" prepared_batches packed "$(node_port 3 kafka)"
-    start_broker_nodes 4 5 6
-    ceiling_row "The stubs, through four broker nodes" prepared_batches packed "$(for id in 3 4 5 6; do node_port $id kafka; done | paste -sd,)"
-    heading "The ceiling of the active node" "The active node has one core. All other nodes and the clients share the other, and so limit the rate. All members have a heap of 1 GB and TLS between them. The figures are medians of $runs runs. Its CPU omits the JIT compilers, except in the use of its core. Elections after the first: $(($(elections) - 1))."
+    loads=(
+        [kafka]=kafka_batches
+        [whole]="prepared_batches whole $(node_port "$active" kafka)"
+        [stubs]="prepared_batches packed $(node_port 3 kafka)"
+        [four_nodes]="prepared_batches packed $(for id in 3 4 5 6; do node_port $id kafka; done | paste -sd,)"
+        [direct]="deliveries $active"
+        [through_node]="deliveries 3"
+        [amqp]=acknowledgements
+        [devices]=new_devices
+    )
+    for name in "${names[@]}"; do ${loads[$name]} "$first_seconds" >&2; done
+    for _ in $(seq "$runs"); do
+        for name in "${names[@]}"; do run_load "$name"; done
+    done
+    start_devices 3
+    new_devices "$first_seconds" >&2
+    for _ in $(seq "$runs"); do run_load devices; done
+    heading "The ceiling of the active node" "The active node has one core. Two passive members, four broker nodes, a journal group and the clients share the other, and so limit the rate. All members have a heap of 1 GB and TLS between them. The loads take turns for $runs rounds, and the figures are medians. The CPU omits the JIT compilers, except in the use of the core. Elections after the first: $(($(elections) - 1))."
     printf '| | For a second of its CPU | Reached in a second | Use of its core | Busiest thread |\n| --- | ---: | ---: | ---: | ---: |\n'
-    cat "$work/cluster/rows"
+    load_row "Kafka batches of one record of 1 KB, to 48 partitions" kafka
+    load_row "Prepared Kafka batches of 300 B, to 240 partitions" whole
+    load_row "Their stubs, through a broker node and a journal group" stubs
+    load_row "Their stubs, through four broker nodes" four_nodes
+    load_row "MQTT messages of 64 B, published and delivered at QoS 1" direct
+    load_row "The same, with all clients on a broker node" through_node
+    load_row "AMQP messages of 100 B, confirmed, delivered and acknowledged" amqp
+    load_row "New devices on a broker node, each with a persistent session, a will and a subscription" devices
+    printf '\n| CPU of the active node | Ratio within a round |\n| --- | ---: |\n'
+    ratio_row "a stub, to a whole batch" stubs whole
+    ratio_row "a stub through four broker nodes, to one through one" four_nodes stubs
+    ratio_row "an MQTT message through a broker node, to a direct one" through_node direct
     cleanup
     rm -rf "$work/cluster"/{mortise?,store}
 }

@@ -175,7 +175,7 @@ signal_rounds() { # TITLE SIDE SIGNAL ROUNDS NODE-OR-"leader" CLIENT...
         read -r line <&"$from"
         echo "$title, node $id: $line" >&2
         echo "$line" >> "$results"
-        "start_${side}_node" "$id"
+        "start_${side/older/mortise}_node" "$id"
     done
     exec {to}>&-
     wait "$clients_PID" || true
@@ -314,6 +314,26 @@ cluster_versions() { # HOME OF THE OTHER VERSION
     stop_cluster older
     heading "A cluster beside ${1##*/}" "Eight pairs of MQTT clients exchange messages of 64 B at QoS 1 on the active node, with up to 20 in flight for each pair at full load. Both clusters are set up as in the section Cluster, but without an AOT cache. CPU is the sum of three nodes."
     compare "${1##*/}" 'rate:deliveries/s:more|cpu_us:CPU, µs:less|p50_ms:p50, ms:plain|p99_ms:p99, ms:plain'
+}
+
+# The clients' pause at a clean stop of the active node, in turn with another version. Only one cluster runs at a time.
+# shellcheck disable=SC2046 # one argument for each client
+cluster_stop() { # HOME OF THE OTHER VERSION
+    local own home=$home i side
+    local -A homes=([mortise]=$home [older]=${1:?the unpacked distribution of another version})
+    cluster_servers[older]=127.0.0.1:${first_ports[older]}
+    bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
+    for home in "${homes[@]}"; do MORTISE_JAVA_OPTS=$node_heap "$home/bin/mortise" train >&2; done
+    failover_heading
+    for i in $(seq "$runs"); do
+        for side in $(sides_in_turn "$i"); do
+            own=${side/peer/older} home=${homes[$own]}
+            start_mortise_cluster
+            create_replicated_topic $own failover 1
+            SETTLE=${SETTLE:-10} signal_rounds "clean stop, ${home##*/}" $own TERM "${ROUNDS:-3}" leader $(clients_of 0 1 2)
+            stop_cluster $own
+        done
+    done
 }
 
 # Counts the elections while a producer saturates the cluster.

@@ -10,8 +10,6 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.UserKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
-import io.mortise.kernel.metadata.MetadataRecord.RulePut;
-import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
 import io.mortise.kernel.metadata.MetadataRecord.UserRemoved;
 import io.mortise.kernel.runtime.BackgroundThreads;
@@ -122,7 +120,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         this.signingSecrets = new SigningSecretGuard(metadata, chain, busy);
         this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
         this.copyFree = new CopyFreeTopics(metadata);
-        this.rules = new RuleBook(metadata.image(), copyFree, () -> hasExternalLogins);
+        this.rules = new RuleBook(copyFree, () -> hasExternalLogins);
         this.entry = new TenantEntry(metadata, memberships, externalTenants, this, () -> rules);
         this.logins =
                 new Logins(
@@ -639,11 +637,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             MetadataImage after,
             List<MetadataRecord> records,
             Set<Principal> revoked) {
+        RuleBook next = rules.updatedTo(before, after, records);
         boolean rulesChanged =
-                before.users().isEmpty() != after.users().isEmpty()
-                        || records.stream()
-                                .anyMatch(it -> it instanceof RulePut || it instanceof RuleRemoved);
-        RuleBook next = rulesChanged ? rules.updatedTo(after) : rules;
+                !next.equals(rules) || before.users().isEmpty() != after.users().isEmpty();
         long stamp = changing.writeLock();
         try {
             rules = next;

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
-import static java.util.stream.Collectors.groupingBy;
-
 import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.RulePut;
+import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
+import io.mortise.kernel.metadata.PersistentMap;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,16 +65,39 @@ final class RuleBook {
         }
     }
 
+    /** The user or group to which a page belongs. */
+    private record Holder(TenantId tenant, boolean isGroup, String name) {
+        static Stream<Holder> of(AccessRule rule) {
+            return RulePrincipals.names(rule).stream()
+                    .map(name -> new Holder(rule.tenant(), rule.isForGroup(), name));
+        }
+    }
+
     /** The rules of one tenant, by the name of the user or group. */
-    private record Pages(Map<String, Page> users, Map<String, Page> groups) {
-        static final Pages NONE = new Pages(Map.of(), Map.of());
+    private record Pages(PersistentMap<String, Page> users, PersistentMap<String, Page> groups) {
+        static final Pages NONE = new Pages(PersistentMap.empty(), PersistentMap.empty());
 
         Page ofUser(String name) {
-            return users.getOrDefault(name, Page.EMPTY);
+            return Objects.requireNonNullElse(users.find(name), Page.EMPTY);
         }
 
         Page ofGroup(String name) {
-            return groups.getOrDefault(name, Page.EMPTY);
+            return Objects.requireNonNullElse(groups.find(name), Page.EMPTY);
+        }
+
+        Page of(Holder holder) {
+            return holder.isGroup ? ofGroup(holder.name) : ofUser(holder.name);
+        }
+
+        /** Returns null if the tenant has no rules left. */
+        @Nullable Pages with(Holder holder, List<AccessRule> rules) {
+            PersistentMap<String, Page> before = holder.isGroup ? groups : users;
+            PersistentMap<String, Page> after =
+                    rules.isEmpty()
+                            ? before.without(holder.name)
+                            : before.with(holder.name, Page.of(rules));
+            var next = holder.isGroup ? new Pages(users, after) : new Pages(after, groups);
+            return next.users.isEmpty() && next.groups.isEmpty() ? null : next;
         }
 
         boolean matches(
@@ -205,68 +231,89 @@ final class RuleBook {
     }
 
     private final CopyFreeTopics copyFree;
-    private final boolean empty;
     private final BooleanSupplier hasExternalLogins;
-    private final boolean usesClientIds;
-    private final Map<TenantId, Pages> pages = new HashMap<>();
+    private final boolean empty;
+    private final PersistentMap<String, AccessRule> byId;
+    private final int rulesWithClientIds;
+    private final Map<TenantId, Pages> pages;
 
-    RuleBook(MetadataImage image, CopyFreeTopics copyFree, BooleanSupplier hasExternalLogins) {
-        this(image, copyFree, hasExternalLogins, Map.of());
-    }
-
-    private RuleBook(
-            MetadataImage image,
-            CopyFreeTopics copyFree,
-            BooleanSupplier hasExternalLogins,
-            Map<TenantId, Pages> earlier) {
+    /** Creates a book that allows nothing until it is {@linkplain #updatedTo updated}. */
+    RuleBook(CopyFreeTopics copyFree, BooleanSupplier hasExternalLogins) {
         this.copyFree = copyFree;
         this.hasExternalLogins = hasExternalLogins;
-        empty = AccessInvariants.isOpen(image);
-        usesClientIds =
-                image.rules().values().stream()
-                        .anyMatch(
-                                rule ->
-                                        rule.patternType() == PatternType.REGEX
-                                                && rule.pattern().contains(AccessRule.CLIENT_ID));
-        image.rules().values().stream()
-                .collect(groupingBy(AccessRule::tenant))
-                .forEach(
-                        (tenant, rules) -> {
-                            Pages known = earlier.getOrDefault(tenant, Pages.NONE);
-                            pages.put(
-                                    tenant,
-                                    new Pages(
-                                            compiled(rules, false, known.users),
-                                            compiled(rules, true, known.groups)));
-                        });
+        this.empty = false;
+        this.byId = PersistentMap.empty();
+        this.rulesWithClientIds = 0;
+        this.pages = Map.of();
     }
 
-    /** Returns the book of a later image. It compiles only the pages whose rules have changed. */
-    RuleBook updatedTo(MetadataImage image) {
-        return new RuleBook(image, copyFree, hasExternalLogins, pages);
+    private RuleBook(RuleBook earlier, MetadataImage image, Set<String> changedIds) {
+        this.copyFree = earlier.copyFree;
+        this.hasExternalLogins = earlier.hasExternalLogins;
+        this.empty = AccessInvariants.isOpen(image);
+        this.byId = image.rules();
+        List<AccessRule> removed = earlier.find(changedIds);
+        List<AccessRule> added = find(changedIds);
+        this.rulesWithClientIds =
+                earlier.rulesWithClientIds - countClientIds(removed) + countClientIds(added);
+
+        Map<Holder, List<AccessRule>> changed = new HashMap<>();
+        removed.stream().flatMap(Holder::of).forEach(it -> changed.put(it, new ArrayList<>()));
+        for (AccessRule rule : added) {
+            Holder.of(rule)
+                    .forEach(it -> changed.computeIfAbsent(it, _ -> new ArrayList<>()).add(rule));
+        }
+        Map<TenantId, Pages> next = new HashMap<>(earlier.pages);
+        changed.forEach(
+                (holder, own) -> {
+                    Pages tenant = next.getOrDefault(holder.tenant, Pages.NONE);
+                    Stream<AccessRule> kept =
+                            tenant.of(holder).rules.stream()
+                                    .filter(it -> !changedIds.contains(it.id()));
+                    List<AccessRule> rules = Stream.concat(kept, own.stream()).toList();
+                    next.compute(holder.tenant, (_, _) -> tenant.with(holder, rules));
+                });
+        this.pages = next;
+    }
+
+    /**
+     * Returns the book of the next image, or this one if no decision differs. Only the pages with
+     * changed rules are compiled.
+     *
+     * @param records the changes from {@code before} to {@code image}
+     */
+    RuleBook updatedTo(MetadataImage before, MetadataImage image, List<MetadataRecord> records) {
+        Set<String> changedIds = new LinkedHashSet<>();
+        if (!byId.equals(before.rules())) { // An earlier update has failed.
+            byId.forEach((id, _) -> changedIds.add(id));
+            image.rules().forEach((id, _) -> changedIds.add(id));
+        }
+        for (MetadataRecord record : records) {
+            switch (record) {
+                case RulePut it -> changedIds.add(it.id());
+                case RuleRemoved it -> changedIds.add(it.id());
+                default -> {} // not about rules
+            }
+        }
+        return changedIds.isEmpty() && empty == AccessInvariants.isOpen(image)
+                ? this
+                : new RuleBook(this, image, changedIds);
+    }
+
+    private List<AccessRule> find(Set<String> ids) {
+        return ids.stream().map(byId::find).filter(Objects::nonNull).toList();
+    }
+
+    private static int countClientIds(List<AccessRule> rules) {
+        return (int)
+                rules.stream()
+                        .filter(it -> it.patternType() == PatternType.REGEX)
+                        .filter(it -> it.pattern().contains(AccessRule.CLIENT_ID))
+                        .count();
     }
 
     boolean hasRules(TenantId tenant) {
         return pages.containsKey(tenant);
-    }
-
-    private static Map<String, Page> compiled(
-            List<AccessRule> rules, boolean ofGroups, Map<String, Page> earlier) {
-        Map<String, List<AccessRule>> byName = new HashMap<>();
-        for (AccessRule rule : rules) {
-            if (rule.isForGroup() == ofGroups) {
-                for (String name : RulePrincipals.names(rule)) {
-                    byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(rule);
-                }
-            }
-        }
-        Map<String, Page> compiled = new HashMap<>();
-        byName.forEach(
-                (name, own) -> {
-                    Page known = earlier.getOrDefault(name, Page.EMPTY);
-                    compiled.put(name, known.rules.equals(own) ? known : Page.of(own));
-                });
-        return compiled;
     }
 
     private static RuleMatcher[] byType(List<AccessRule> rules, Effect effect) {
@@ -413,7 +460,7 @@ final class RuleBook {
     /** Returns true if a rule of the user's tenant has the user's name as its principal. */
     boolean names(Principal user) {
         Pages tenant = pages.get(user.tenant());
-        return tenant != null && tenant.users.containsKey(user.name());
+        return tenant != null && tenant.users.find(user.name()) != null;
     }
 
     /** Returns the rules that allow a user something because of its name. */
@@ -428,7 +475,7 @@ final class RuleBook {
 
     /** Returns true if any rule refers to the client id. */
     boolean usesClientIds() {
-        return usesClientIds;
+        return rulesWithClientIds > 0;
     }
 
     /**

@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.host;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.protocol.amqp.routing.RoutingTable.Removed;
 import io.mortise.spi.Reason;
@@ -174,11 +175,14 @@ final class BoundFilters {
             Binding binding, Removed removed, @Nullable DeclaredQueue queue, Executor executor) {
         Exchange source = source(binding, removed);
         QueueFilter filter = filter(source, binding, queue);
-        if (queue == null || filter == null) {
+        if (source == null || queue == null || filter == null) {
             return CompletableFuture.completedFuture(null);
         }
+        // Otherwise only bindings with the same key have the same filter.
+        boolean anyKey = source.matching() == ExchangeType.FANOUT || binding.isPattern();
         for (Binding other : table.bindingsTo(queue.name())) {
-            if (other.source().equals(binding.source())
+            if ((anyKey || other.routingKey().equals(binding.routingKey()))
+                    && other.source().equals(binding.source())
                     && filter.equals(filter(source, other, queue))) {
                 return CompletableFuture.completedFuture(null);
             }

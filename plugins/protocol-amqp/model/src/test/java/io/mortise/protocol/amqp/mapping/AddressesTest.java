@@ -92,6 +92,34 @@ class AddressesTest {
         assertThat(filters).isGreaterThan(10_000);
     }
 
+    /** Unbinding relies on this to decide that no other binding needs a filter. */
+    @Test
+    void bindingsWithDifferentKeysHaveDifferentFilters() {
+        Random random = new Random(7);
+        for (Exchange exchange :
+                List.of(
+                        new Exchange(
+                                "amq.topic",
+                                ExchangeType.TOPIC,
+                                true,
+                                false,
+                                false,
+                                FieldTable.EMPTY),
+                        new Exchange("x", ExchangeType.TOPIC, true, false, false, FieldTable.EMPTY),
+                        new Exchange(
+                                "x", ExchangeType.DIRECT, false, false, false, FieldTable.EMPTY))) {
+            Map<String, String> keys = new HashMap<>();
+            for (int i = 0; i < 20_000; i++) {
+                String key = words(random);
+                if (new Binding(exchange.name(), true, "q", key, FieldTable.EMPTY)
+                        .isFilter(exchange.type())) {
+                    String filter = Addresses.filter(exchange, key).text();
+                    assertThat(keys.computeIfAbsent(filter, _ -> key)).isEqualTo(key);
+                }
+            }
+        }
+    }
+
     @Test
     void keysThatDifferHaveAddressesThatDiffer() {
         Random random = new Random(5);

@@ -33,6 +33,9 @@ public interface TrafficMeter {
 
                 @Override
                 public void refused(Refusal refusal) {}
+
+                @Override
+                public void refusedByFullQueue(String queue) {}
             };
 
     /**
@@ -55,4 +58,10 @@ public interface TrafficMeter {
      * publishers that keep failing. The refusal's message should name the topic or queue.
      */
     void refused(Refusal refusal);
+
+    /**
+     * Counts a message from the client that the named queue refused because of its length limit.
+     * Call it instead of {@link #refused}, once for each such queue.
+     */
+    void refusedByFullQueue(String queue);
 }

@@ -53,7 +53,7 @@ class AttentionTest {
                     "connector-failed gone",
                     "connector-retrying busy",
                     "connector-retrying copies",
-                    "publisher-refused amqp quota-exceeded",
+                    "queue-full bounded",
                     "publisher-refused kafka too-large",
                     "publisher-refused mqtt not-authorized",
                     "group-stuck paused",

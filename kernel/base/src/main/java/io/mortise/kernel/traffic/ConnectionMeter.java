@@ -130,6 +130,11 @@ public final class ConnectionMeter implements TrafficMeter {
         loop.run(() -> loop.refused(tenant, refusal));
     }
 
+    @Override
+    public void refusedByFullQueue(String queue) {
+        loop.run(() -> loop.refusedByFullQueue(tenant, queue));
+    }
+
     private Flow flow(Topic topic) {
         return loop.flow(this, topic.tenant(), topic.name().getBytes(UTF_8));
     }

@@ -44,6 +44,11 @@ public final class LoopTraffic implements Registration {
         recorder.refusals().add(tenant, pluginId, refusal);
     }
 
+    /** Thread-safe. */
+    void refusedByFullQueue(TenantId tenant, String queue) {
+        recorder.refusals().addFullQueue(tenant, pluginId, queue);
+    }
+
     Flow flow(ConnectionMeter meter, TenantId tenant, byte[] address) {
         Flow flow = flows.get(probe.identify(meter, tenant, address));
         if (flow == null) {

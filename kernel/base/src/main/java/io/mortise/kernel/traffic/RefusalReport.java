@@ -14,10 +14,13 @@ public record RefusalReport(List<Refused> refused) implements Body {
     /**
      * The refusals of one protocol in one tenant that have the same reason.
      *
-     * @param reason the name of a {@link io.mortise.spi.Reason}
-     * @param message the message of the last one
+     * @param reason the name of a {@link io.mortise.spi.Reason}, or {@link #QUEUE_FULL}
+     * @param message the message of the last one, or the name of the full queue
      */
     public record Refused(String tenant, String plugin, String reason, String message, long count) {
+        /** The reason of the refusals by one full queue. */
+        public static final String QUEUE_FULL = "QUEUE_FULL";
+
         /** Returns the sum of these and later refusals. */
         public Refused plus(Refused later) {
             return new Refused(tenant, plugin, later.reason, later.message, count + later.count);

@@ -18,6 +18,10 @@ import java.util.Set;
 /** Counts the publishes that a node refuses for a lasting reason. Thread-safe. */
 final class RefusedPublishes {
     private static final int MAX_ENTRIES = 1_000;
+
+    /** Full queues leave half of the entries to the other reasons. */
+    private static final int MAX_ENTRIES_FOR_QUEUES = MAX_ENTRIES / 2;
+
     private static final int MAX_MESSAGE_LENGTH = 300;
 
     /** Clients recover from these by themselves. */
@@ -33,7 +37,7 @@ final class RefusedPublishes {
                     Reason.FENCED_PRODUCER,
                     Reason.INVALID_TRANSACTION);
 
-    private record Key(TenantId tenant, String plugin, Reason reason) {}
+    private record Key(TenantId tenant, String plugin, String reason, String queue) {}
 
     private final Map<Key, Refused> counts = new HashMap<>();
 
@@ -41,17 +45,23 @@ final class RefusedPublishes {
         if (TRANSIENT.contains(refusal.reason()) || refusal.remedy() == Remedy.GO_ELSEWHERE) {
             return;
         }
-        var key = new Key(tenant, plugin, refusal.reason());
-        String message = refusal.message();
+        count(new Key(tenant, plugin, refusal.reason().name(), ""), refusal.message(), MAX_ENTRIES);
+    }
+
+    void addFullQueue(TenantId tenant, String plugin, String queue) {
+        count(new Key(tenant, plugin, Refused.QUEUE_FULL, queue), queue, MAX_ENTRIES_FOR_QUEUES);
+    }
+
+    private void count(Key key, String message, int maxEntries) {
         var one =
                 new Refused(
-                        tenant.name(),
-                        plugin,
-                        refusal.reason().name(),
+                        key.tenant().name(),
+                        key.plugin(),
+                        key.reason(),
                         message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)),
                         1);
         synchronized (this) {
-            if (counts.size() < MAX_ENTRIES || counts.containsKey(key)) {
+            if (counts.size() < maxEntries || counts.containsKey(key)) {
                 counts.merge(key, one, Refused::plus);
             }
         }

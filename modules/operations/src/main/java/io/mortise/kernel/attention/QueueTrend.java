@@ -23,8 +23,8 @@ final class QueueTrend {
     /** Growth below this number, or below a tenth of the arrivals, is normal variation. */
     private static final long MIN_GROWTH = 10;
 
-    /** A queue that has grown stays listed for this long, unless it shrinks. */
-    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** Growth has ended if the queue shrinks, or has kept its length for this long. */
+    private static final long KEPT_NANOS = PERIODS * PERIOD_NANOS;
 
     /** The longest pause between two repeated deliveries of one incident. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(30);

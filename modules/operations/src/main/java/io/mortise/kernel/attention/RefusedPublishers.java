@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Finds the protocols whose publishers keep being refused. Used by one thread at a time. */
+/**
+ * Finds the protocols whose publishers keep being refused, and the full queues that refuse them.
+ * Used by one thread at a time.
+ */
 public final class RefusedPublishers {
     private static final Finding.Kind REFUSED =
             new Finding.Kind(
@@ -25,13 +28,22 @@ public final class RefusedPublishers {
                     0,
                     "Correct the publisher, or the rule, quota or limit that refuses it");
 
+    private static final Finding.Kind QUEUE_FULL =
+            new Finding.Kind(
+                    35,
+                    "queue-full",
+                    0,
+                    "Start more consumers, raise the queue's length limit, or use 'mortise queue"
+                            + " move'");
+
     /** A single burst of refusals is not listed. */
     private static final long MIN_SPAN_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     /** The time without a refusal after which the finding ends. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-    private record Key(String tenant, String plugin, String reason) {}
+    /** The source is the name of a full queue, and otherwise the id of the protocol's plugin. */
+    private record Key(String tenant, String source, String reason) {}
 
     private record Streak(Refused sum, long firstNanos, long lastNanos) {
         Streak plus(Streak later) {
@@ -46,7 +58,7 @@ public final class RefusedPublishers {
         streaks.values().removeIf(it -> nowNanos - it.lastNanos() > QUIET_NANOS);
         for (Refused it : refusals) {
             streaks.merge(
-                    new Key(it.tenant(), it.plugin(), it.reason()),
+                    new Key(it.tenant(), isFullQueue(it) ? it.message() : it.plugin(), it.reason()),
                     new Streak(it, nowNanos, nowNanos),
                     Streak::plus);
         }
@@ -57,7 +69,22 @@ public final class RefusedPublishers {
                 .stream();
     }
 
+    private static boolean isFullQueue(Refused refused) {
+        return refused.reason().equals(Refused.QUEUE_FULL);
+    }
+
     private static Finding finding(Refused sum, long lastedNanos) {
+        if (isFullQueue(sum)) {
+            return new Finding(
+                    QUEUE_FULL,
+                    new TenantId(sum.tenant()),
+                    sum.message(),
+                    "it has reached its length limit, and refused %d publishes"
+                            .formatted(sum.count()),
+                    Finding.link("queues", sum.message()),
+                    lastedNanos,
+                    AdminCall::seesClients);
+        }
         String protocol = sum.plugin().replaceFirst("^protocol-", "");
         return new Finding(
                 REFUSED,

@@ -37,9 +37,20 @@ final class QueueTrendTest {
         assertThat(trend.growingNanos(now)).isNegative();
         sample(10, 5, 1);
         assertThat(trend.growingNanos(now)).isEqualTo(now);
-        samples(12, 0, 0, 0);
+        samples(6, 0, 0, 0);
         assertThat(trend.growingNanos(now)).isEqualTo(now);
+        samples(3, 10, 5, 1);
         samples(3, 0, 1, 1);
+        assertThat(trend.growingNanos(now)).isNegative();
+    }
+
+    @Test
+    void growthEnds45SecondsAfterAPeriodWhoseArrivalsHidADiscard() {
+        samples(11, 100, 0, 0);
+        ready -= 50;
+        samples(7, 0, 0, 0);
+        assertThat(trend.growingNanos(now)).isPositive();
+        samples(3, 0, 0, 0);
         assertThat(trend.growingNanos(now)).isNegative();
     }
 

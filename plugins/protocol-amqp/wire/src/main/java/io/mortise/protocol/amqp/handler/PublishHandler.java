@@ -22,6 +22,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
+import io.mortise.spi.protocol.TrafficMeter;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -72,10 +73,8 @@ final class PublishHandler {
             PublishCallback outcome =
                     outcomes.of(channel, method, refused ? 0 : number, targets.count());
             if (refused) {
-                report(
-                        channel,
-                        Reason.QUOTA_EXCEEDED,
-                        "a queue for routing key '" + method.routingKey() + "' is full");
+                TrafficMeter meter = channel.connection().connection().meter();
+                targets.refusing().forEach(it -> meter.refusedByFullQueue(it.name()));
                 refuse(channel, method, properties, body, targets);
                 outcome = number == 0 ? outcome : thenNack(channel, number, targets, outcome);
             }

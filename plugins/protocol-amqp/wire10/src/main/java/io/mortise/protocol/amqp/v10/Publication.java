@@ -94,9 +94,7 @@ record Publication(
 
     /** Returns the error for a message that a full queue refuses. */
     static ConditionException full(Targets targets) {
-        return new ConditionException(
-                AmqpError.RESOURCE_LIMIT_EXCEEDED,
-                "queue '" + targets.refusing().getFirst().name() + "' is full");
+        return ConditionException.queueFull(targets.refusing().getFirst().name());
     }
 
     /** Appends the message. The callback is called once per address, and at least once. */

@@ -220,7 +220,12 @@ final class ReceivingLink extends Link {
     void reject(IncomingDelivery delivery, Throwable failure) {
         delivery.releaseMemory();
         ConditionException error = ConditionException.of(failure);
-        connection().connection().meter().refused(refusalOf(failure, error));
+        String fullQueue = error.fullQueue();
+        if (fullQueue != null) {
+            connection().connection().meter().refusedByFullQueue(fullQueue);
+        } else {
+            connection().connection().meter().refused(refusalOf(failure, error));
+        }
         connection().transactions().fail(delivery.state(), error);
         report(delivery, new Rejected(error.toError()));
         if (delivery.isSettled()) {

@@ -14,6 +14,7 @@ import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -30,9 +31,27 @@ public final class ConditionException extends RuntimeException {
 
     private final transient Symbol condition;
 
+    private final @Nullable String fullQueue;
+
     public ConditionException(Symbol condition, String description) {
+        this(condition, description, null);
+    }
+
+    private ConditionException(Symbol condition, String description, @Nullable String fullQueue) {
         super(description, null, false, false);
         this.condition = condition;
+        this.fullQueue = fullQueue;
+    }
+
+    /** Returns the error for a message that a full queue refuses. */
+    public static ConditionException queueFull(String queue) {
+        return new ConditionException(
+                AmqpError.RESOURCE_LIMIT_EXCEEDED, "queue '" + queue + "' is full", queue);
+    }
+
+    /** Returns the name of the full queue that has caused this error, or null. */
+    public @Nullable String fullQueue() {
+        return fullQueue;
     }
 
     /** Returns the error for a feature that the broker does not have. */

@@ -170,7 +170,7 @@ export async function connector() {
   await tileShows("Written", "120");
   await accessible();
   for (const [action, outcome] of [
-    ["Test connection", "It reaches"],
+    ["Test connection", "it reaches the other system"],
     ["Restart task 0", "Restarted task 0"],
     ["Restart", "Restarted archive"],
     ["Pause", "Paused archive"],

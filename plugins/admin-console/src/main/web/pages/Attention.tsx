@@ -4,7 +4,7 @@
 import { useResource } from "../api/hooks";
 import type { Answer } from "../api/types";
 import { duration } from "../text/format";
-import { Await, Badge, Card, Empty, Page } from "../ui/layout";
+import { Await, Badge, Card, Empty, Page, Problem } from "../ui/layout";
 import { Table } from "../ui/tables";
 import { Text } from "../ui/Text";
 
@@ -13,6 +13,13 @@ type Entry = Answer<"listAttention">["entries"][number];
 const URGENT = ["alarm", "connector-failed"];
 
 export const useAttention = () => useResource<Answer<"listAttention">>("/attention");
+
+/** Says why the list is not current, or returns undefined if it is or is still loading. */
+export function whyUnknown({ data, error }: ReturnType<typeof useAttention>): string | undefined {
+  const stale = data?.staleSeconds && `the list has not been updated for ${duration(data.staleSeconds)}`;
+  const cause = error?.message ?? stale;
+  return cause ? `What needs attention is unknown: ${cause}` : undefined;
+}
 
 export function AttentionTable({ entries }: { entries: Entry[] }) {
   return (
@@ -55,11 +62,15 @@ export function AttentionTable({ entries }: { entries: Entry[] }) {
 
 export function Attention() {
   const loaded = useAttention();
+  const unknown = whyUnknown(loaded);
   return (
     <Page title="Needs attention" about="Alarms, and the connectors, groups, queues and publishers that do not work.">
-      <Card>
-        <Await loaded={loaded}>{({ entries }) => <AttentionTable entries={entries} />}</Await>
-      </Card>
+      <Problem message={unknown} />
+      {(!unknown || !!loaded.data?.entries.length) && (
+        <Card>
+          <Await loaded={{ data: loaded.data }}>{({ entries }) => <AttentionTable entries={entries} />}</Await>
+        </Card>
+      )}
     </Page>
   );
 }

@@ -17,6 +17,7 @@ import { Table } from "../ui/tables";
 import { Text } from "../ui/Text";
 import { toast } from "../ui/toasts";
 import { Catalog } from "./Catalog";
+import { testConnection } from "./ConnectionTest";
 import { ConnectorTrial, type Trial } from "./ConnectorTrial";
 import { installIfOffered } from "./Plugins";
 import { QueryEditor } from "./QueryEditor";
@@ -139,7 +140,7 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
     Object.entries(before).filter(([name]) => name !== "type" && !known(name)),
   );
   const [faults, setFaults] = useState<Fault[]>([]);
-  const [reached, setReached] = useState(false);
+  const [tested, setTested] = useState("");
   const { busy, error, submit } = useSubmit();
 
   const topics = form.topics.split(/[\s,]+/).filter(Boolean);
@@ -150,16 +151,14 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
   const definition = { name: form.name, plugin: kind.plugin, topics, settings: { ...settings, type: kind.type } };
 
   const validate = async (checked: object = definition) => {
-    setReached(false);
+    setTested("");
     const { errors } = await request<{ errors: Fault[] }>("POST", "/connectors/validate", checked);
     setFaults(errors);
     if (errors.length) throw new Error(errors.map((it) => `${it.setting}: ${it.message}`).join("\n"));
   };
   const test = async () => {
     await validate();
-    const { ok, message } = await request<{ ok: boolean; message: string }>("POST", "/connectors/test", definition);
-    if (!ok) throw new Error(message);
-    setReached(true);
+    setTested(await testConnection("/connectors/test", definition));
   };
   const trial = async () => {
     await validate();
@@ -246,7 +245,7 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
 
       <div class="actions">
         <Problem message={error} />
-        {reached && !error && <Note tone="good">The settings are valid, and it reaches the other system.</Note>}
+        {tested && !error && <Note tone="good">{tested}</Note>}
         <button class="primary" aria-disabled={busy}>
           {existing ? "Save" : "Create"}
         </button>

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path, request } from "../api/client";
+import { change, path } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs, confined } from "../api/session";
 import type { ConnectorPool, ConnectorRow } from "../api/types";
 import { go, href } from "../route";
-import { count } from "../text/format";
+import { count, duration } from "../text/format";
 import { visible } from "../text/visible";
 import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
@@ -16,8 +16,9 @@ import { confirmDeletion, useGuardedSave } from "../ui/LossNote";
 import { Named } from "../ui/Name";
 import { LocalList, Table } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
-import { attempt } from "../ui/toasts";
+import { attempt, toast, toastFailure } from "../ui/toasts";
 import { detailRows } from "./Clients";
+import { testConnection } from "./ConnectionTest";
 import { ConnectorForm } from "./ConnectorForm";
 import { ConnectorTrial } from "./ConnectorTrial";
 import { isLink, LinkCards } from "./LinkCards";
@@ -121,10 +122,7 @@ type Props = { connector: ConnectorRow };
 function Actions({ connector: { name, tenant, paused, settings } }: Props) {
   const post = (action: string, done: string) => () =>
     attempt(() => change("POST", path`/connectors/${name}/${action}`), done);
-  const test = async () => {
-    const { ok, message } = await request<{ ok: boolean; message: string }>("POST", path`/connectors/${name}/test`);
-    if (!ok) throw new Error(message);
-  };
+  const test = () => testConnection(path`/connectors/${name}/test`).then((it) => toast(it), toastFailure);
   const remove = () =>
     confirmDeletion({
       action: "Delete connector",
@@ -148,7 +146,7 @@ function Actions({ connector: { name, tenant, paused, settings } }: Props) {
       {settings["errors.deadletterqueue.topic.name"] && (
         <button onClick={post("replay", "Dead letters are tried again")}>Replay dead letters</button>
       )}
-      <button onClick={() => attempt(test, "It reaches the other system")}>Test connection</button>
+      <button onClick={test}>Test connection</button>
       <button onClick={() => openDialog(<ConnectorTrial address={path`/connectors/${name}/try`} />)}>Trial run</button>
       <button onClick={post("restart", `Restarted ${name}`)}>Restart</button>
       <button onClick={paused ? post("resume", `Resumed ${name}`) : post("pause", `Paused ${name}`)}>
@@ -196,7 +194,7 @@ function Status({ connector }: Props) {
             ["State", (it) => <State state={it.state} />],
             pooled && ["Node", (it) => (typeof it.node === "number" ? `node ${it.node}` : "active node")],
             ["Last error", (it) => <TextOr value={it.lastError} otherwise="–" most={300} />, "minor"],
-            isProcessor ? ["Read", readBy, "number"] : ["Written", (it) => count(it.written), "number"],
+            isProcessor ? ["Read", readBy, "number minor"] : ["Written", (it) => count(it.written), "number minor"],
             ["Lag", lagOf, "number"],
             actsAs("operator") && [
               "Action",
@@ -228,7 +226,23 @@ function Status({ connector }: Props) {
               ],
               ["Partition", (it) => it.partition, "number"],
               ["Position", (it) => count(it.position), "number"],
-              ["Lag", (it) => count(it.lag), "number"],
+              [
+                "Lag",
+                (it) =>
+                  typeof it.staleSeconds === "number" ? (
+                    <>
+                      unknown
+                      <div>
+                        <small>
+                          {count(it.lag)}, {duration(it.staleSeconds)} ago
+                        </small>
+                      </div>
+                    </>
+                  ) : (
+                    count(it.lag)
+                  ),
+                "number",
+              ],
             ]}
           />
         </Card>

@@ -10,6 +10,7 @@ import type { Rates } from "../api/types";
 import { go, href, route } from "../route";
 import { useStore } from "../store";
 import { count, plural } from "../text/format";
+import { visible } from "../text/visible";
 import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
 import { Await, Card, Empty, Note, Page, Protocol, State, Tile } from "../ui/layout";
@@ -18,6 +19,8 @@ import { NameLink } from "../ui/Name";
 import { GROWTH_COLUMN, History, NoProgress, RATE_COLUMNS } from "../ui/rates";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Text } from "../ui/Text";
+import { toastFailure } from "../ui/toasts";
+import { confirmSkip } from "./SkipRecord";
 
 interface Row {
   rates: Rates;
@@ -26,12 +29,21 @@ interface Row {
   state: string;
   members: number;
   lag: number;
+  lagKnown?: boolean;
   stalled?: boolean;
 }
 
 interface Details extends Omit<Row, "members"> {
   members: { name: string; address: string; assignments: Assignment[] }[];
-  positions: { topic: string; partition: number; offset: number; end: number; lag: number; stalled?: boolean }[];
+  positions: Position[];
+  uncommitted?: Position[];
+}
+
+interface Position extends Assignment {
+  offset: number;
+  end: number;
+  lag: number;
+  stalled?: boolean;
 }
 
 interface Assignment {
@@ -49,6 +61,11 @@ interface Move {
 
 function byPartition(a: Pick<Move, "topic" | "partition">, b: typeof a): number {
   return a.topic.localeCompare(b.topic) || a.partition - b.partition;
+}
+
+function lagOf({ lag, lagKnown = true }: Pick<Row, "lag" | "lagKnown">): string {
+  if (lagKnown) return count(lag);
+  return lag === 0 ? "unknown" : `at least ${count(lag)}`;
 }
 
 /** One line for each topic, with its partitions. */
@@ -106,7 +123,7 @@ export function Groups() {
           ["Members", (it) => count(it.members), "number minor"],
           ...RATE_COLUMNS,
           GROWTH_COLUMN,
-          ["Lag", (it) => count(it.lag), "number", "lag"],
+          ["Lag", lagOf, "number", "lag"],
         ]}
       />
     </Page>
@@ -165,7 +182,7 @@ export function Group({ name }: { name: string }) {
                 }
               />
               <Tile label="Members" value={count(group.members.length)} />
-              <Tile label="Lag" value={count(group.lag)} />
+              <Tile label="Lag" value={lagOf(group)} />
             </div>
             {group.positions.length > 0 && (
               <History resource={path`/groups/${name}`} query={{ protocol }} backlog="Lag" />
@@ -173,7 +190,7 @@ export function Group({ name }: { name: string }) {
             <Card title="Offsets">
               <LocalList
                 label="Offsets"
-                rows={group.positions.toSorted(byPartition)}
+                rows={group.positions.concat(group.uncommitted ?? []).toSorted(byPartition)}
                 empty={<Empty title="The group has committed nothing yet" />}
                 columns={[
                   [
@@ -188,14 +205,29 @@ export function Group({ name }: { name: string }) {
                     "Partition",
                     (it) => (
                       <>
-                        <NoProgress stalled={it.stalled} /> {it.partition}
+                        {it.partition}
+                        {it.stalled && (
+                          <div>
+                            <NoProgress stalled />
+                          </div>
+                        )}
+                        {it.stalled && actsAs("operator") && (
+                          <div class="actions">
+                            <button
+                              aria-label={`Skip one record of ${visible(it.topic)}-${it.partition}`}
+                              onClick={() => confirmSkip(group, it.topic, it.partition).catch(toastFailure)}
+                            >
+                              Skip one
+                            </button>
+                          </div>
+                        )}
                       </>
                     ),
                     "number",
                   ],
-                  ["Committed", (it) => count(it.offset), "number"],
-                  ["End", (it) => (it.end < 0 ? "–" : count(it.end)), "number minor"],
-                  ["Lag", (it) => count(it.lag), "number"],
+                  ["Committed", (it) => (group.uncommitted?.includes(it) ? "none" : count(it.offset)), "number minor"],
+                  ["End", (it) => (it.end < 0 ? "unknown" : count(it.end)), "number minor"],
+                  ["Lag", (it) => (it.end < 0 ? "unknown" : count(it.lag)), "number"],
                 ]}
               />
             </Card>

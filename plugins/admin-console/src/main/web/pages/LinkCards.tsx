@@ -3,7 +3,7 @@
 
 import type { ConnectorRow } from "../api/types";
 import { href } from "../route";
-import { count } from "../text/format";
+import { count, words } from "../text/format";
 import { Card, Empty, State } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
@@ -17,18 +17,33 @@ const GROUP_STATES: Record<string, string> = {
 export const isLink = ({ plugin, settings }: ConnectorRow) => plugin === "connector-kafka" && settings.type === "link";
 
 /** Shows a link's groups, its promoted topics, and what it does not carry. */
-export function LinkCards({ link: { name, groups = [], promoted = [] } }: { link: ConnectorRow }) {
+export function LinkCards({ link: { name, groups = [], groupsKnown, promoted = [] } }: { link: ConnectorRow }) {
   return (
     <>
       <Card title="Consumer groups">
         <LocalList
           label="Consumer groups"
           rows={groups}
-          empty={<Empty title="No group in source.groups has offsets in the linked topics" />}
+          empty={
+            <Empty
+              title={
+                groupsKnown
+                  ? "No group in source.groups has offsets in the linked topics"
+                  : "The groups are unknown until the link reads them from its source"
+              }
+            />
+          }
           columns={[
             ["Group", (it) => <Text value={it.name} />, "name"],
-            ["State", (it) => <State state={it.state} />],
-            ["Meaning", (it) => GROUP_STATES[it.state], "minor"],
+            ["State", (it) => <State state={groupsKnown ? it.state : "unknown"} />],
+            [
+              "Meaning",
+              (it) =>
+                groupsKnown
+                  ? GROUP_STATES[it.state]
+                  : `It was ${words(it.state)} when the link last read the source's groups.`,
+              "minor",
+            ],
           ]}
         />
       </Card>

@@ -8,10 +8,10 @@ import { type Sample, total, useStatistics } from "../api/statistics";
 import type { Cluster, Health, Message, MessagePage, TopicRow } from "../api/types";
 import { href } from "../route";
 import { bytes, count, percent, rate } from "../text/format";
-import { Await, Badge, Card, Note, Page, Protocol, Tile } from "../ui/layout";
+import { Await, Badge, Card, Note, Page, Problem, Protocol, Tile } from "../ui/layout";
 import { Table } from "../ui/tables";
 import { Ago, Text } from "../ui/Text";
-import { AttentionTable, useAttention } from "./Attention";
+import { AttentionTable, useAttention, whyUnknown } from "./Attention";
 import { ProtocolChart } from "./Charts";
 import { ValuePreview } from "./MessageTable";
 import { PublishButton } from "./Publish";
@@ -26,14 +26,16 @@ export function Overview() {
   const statistics = useStatistics(SECONDS);
   const { data: health, error } = useResource<Health>("/health");
   const cluster = useResource<Cluster>("/cluster", {}, 0).data;
-  const entries = useAttention().data?.entries ?? [];
+  const attention = useAttention();
+  const unknown = whyUnknown(attention);
+  const entries = attention.data?.entries ?? [];
   // The list has the active node's alarms, and this node may be another one.
   const alarms = health?.alarms.filter((it) => !entries.some(({ kind, name }) => kind === "alarm" && name === it.name));
   const troubles = [...(health?.waitingFor ?? []), ...(alarms ?? []).map((it) => `${it.name}: ${it.message}`)];
   const state = error ? (
     <Badge tone="bad">no answer</Badge>
   ) : (
-    health && <Condition health={health} entries={entries.length} />
+    health && <Condition health={health} entries={attention.data?.entries.length} unknown={!!unknown} />
   );
   return (
     <Page
@@ -45,6 +47,7 @@ export function Overview() {
       }
       actions={<PublishButton />}
     >
+      {!error && <Problem message={unknown} />}
       {troubles.length > 0 && (
         <Note tone="warning">
           {troubles.map((it) => (
@@ -82,9 +85,12 @@ export function Overview() {
   );
 }
 
-function Condition({ health, entries }: { health: Health; entries: number }) {
+/** The number of entries is undefined while the list is loading. */
+function Condition({ health, entries, unknown }: { health: Health; entries?: number; unknown: boolean }) {
   if (!health.ready) return <Badge tone="warning">not ready</Badge>;
   if (health.alarms.length + health.waitingFor.length > 0) return <Badge tone="warning">degraded</Badge>;
+  if (unknown) return <Badge tone="warning">state unknown</Badge>;
+  if (entries === undefined) return null;
   return entries > 0 ? <Badge tone="warning">needs attention</Badge> : <Badge tone="good">healthy</Badge>;
 }
 

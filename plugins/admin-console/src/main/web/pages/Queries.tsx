@@ -16,9 +16,12 @@ import { installIfOffered } from "./Plugins";
 const PLUGIN = "connector-sql";
 
 export const isQuery = (connector: ConnectorRow) => connector.plugin === PLUGIN;
-/** A connector without running tasks has an unknown lag. */
-export const lagOf = (status: TaskStatus) =>
-  status.lag.length === 0 && status.state !== "RUNNING" ? "–" : count(status.lag.reduce((sum, it) => sum + it.lag, 0));
+
+/** The lag is unknown without figures, as for a paused connector, or if one of them is stale. */
+export const lagOf = ({ lag }: TaskStatus) =>
+  lag.length === 0 || lag.some((it) => typeof it.staleSeconds === "number")
+    ? "unknown"
+    : count(lag.reduce((sum, it) => sum + it.lag, 0));
 
 /** The inputs of a processor, which the API counts as written or rejected. */
 export const readBy = (status: TaskStatus) => count(status.written + status.rejected);

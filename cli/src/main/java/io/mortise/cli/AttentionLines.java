@@ -7,36 +7,58 @@ import static io.mortise.cli.BrokerCommand.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
-/** Prints the broker's list of what needs attention. */
+/** Formats the broker's list of what needs attention. */
 final class AttentionLines {
     private AttentionLines() {}
 
-    /** Returns no entries if the broker has no such list, or cannot supply it at present. */
-    static List<JsonNode> read(ControlClient broker) {
+    /**
+     * Returns the lines to print. They say so if the broker cannot supply a current list.
+     *
+     * @param omittedAlarms the names of the alarms that the caller has printed already
+     */
+    static List<String> read(ControlClient broker, Set<String> omittedAlarms) {
+        JsonNode list;
         try {
-            return broker.get("/attention").path("entries").valueStream().toList();
-        } catch (CommandFailure _) {
-            return List.of();
+            list = broker.get("/attention");
+        } catch (CommandFailure failure) {
+            // A broker without the module for operations has no such list.
+            return failure.status() == 404
+                    ? List.of()
+                    : List.of(Printable.line("attention unknown: " + failure.getMessage()));
         }
+        List<String> lines = new ArrayList<>();
+        if (list.has("staleSeconds")) {
+            lines.add(
+                    "attention unknown: the list has not been updated for "
+                            + age(list.path("staleSeconds").asLong()));
+        }
+        for (JsonNode entry : list.path("entries")) {
+            if (!text(entry, "kind").equals("alarm")
+                    || !omittedAlarms.contains(text(entry, "name"))) {
+                lines.add(summary(entry));
+                lines.add("          " + Printable.line(text(entry, "remedy")));
+            }
+        }
+        return lines;
     }
 
-    static void print(JsonNode entry, PrintWriter out) {
-        out.println(
-                Printable.line(
-                        "attention %s '%s', for %s: %s"
-                                .formatted(
-                                        text(entry, "kind"),
-                                        text(entry, "name"),
-                                        age(entry.path("ageSeconds").asLong()),
-                                        text(entry, "cause"))));
-        out.println("          " + Printable.line(text(entry, "remedy")));
+    private static String summary(JsonNode entry) {
+        return Printable.line(
+                "attention %s '%s', for %s: %s"
+                        .formatted(
+                                text(entry, "kind"),
+                                text(entry, "name"),
+                                age(entry.path("ageSeconds").asLong()),
+                                text(entry, "cause")));
     }
 
-    private static String age(long seconds) {
+    /** Formats a duration in its largest useful unit. */
+    static String age(long seconds) {
         Duration age = Duration.ofSeconds(seconds);
         if (age.toMinutes() < 2) {
             return seconds + " s";

@@ -201,8 +201,7 @@ final class ConnectorCommands {
     }
 
     private static boolean isStarting(JsonNode status) {
-        return BrokerCommand.text(status, "state").equals("RETRYING")
-                && BrokerCommand.text(status, "lastError").isEmpty();
+        return BrokerCommand.text(status, "state").equals("STARTING");
     }
 
     @Command(name = "status", description = "Shows what a connector does, and how far it is.")
@@ -230,15 +229,7 @@ final class ConnectorCommands {
                 out().println("%-9s %s".formatted(counter.getKey(), counter.getValue().asText()));
             }
             status.path("lastRejected").forEach(it -> out().println("rejected: " + it.asText()));
-            var table = new Table("TOPIC", "PARTITION", "POSITION", "LAG");
-            for (JsonNode lag : status.path("lag")) {
-                table.row(
-                        text(lag, "topic"),
-                        text(lag, "partition"),
-                        text(lag, "position"),
-                        text(lag, "lag"));
-            }
-            table.print(out());
+            ConnectorLag.print(status, "POSITION", out());
             if (status.path("tasks").size() > 1 || isInPool(status.path("tasks"))) {
                 printTasks(status.path("tasks"));
             }

@@ -68,7 +68,13 @@ final class ConnectorTrials {
             if (!answer.path("ok").asBoolean()) {
                 throw CommandFailure.refused("the test failed: " + text(answer, "message"));
             }
-            out().println("the connector reaches the other system and can do its work there");
+            out().println(
+                            answer.path("external").asBoolean(true)
+                                    ? "the connector reaches the other system and can do its work"
+                                            + " there"
+                                    : "the settings are valid, and there is no other system to"
+                                            + " reach");
+            answer.path("warnings").forEach(it -> out().println("warning: " + it.asText()));
         }
     }
 

@@ -31,6 +31,15 @@ import java.util.stream.Collectors;
 final class GroupCommands {
     private GroupCommands() {}
 
+    /** Returns a group's lag. A plus sign marks a lower bound. */
+    static String lag(JsonNode group) {
+        long lag = group.path("lag").asLong();
+        if (group.path("lagKnown").asBoolean(true)) {
+            return Long.toString(lag);
+        }
+        return lag == 0 ? "unknown" : lag + "+";
+    }
+
     @Command(name = "list", description = "Lists groups and how far behind they are.")
     static final class List extends ListCommand {
         List() {
@@ -43,7 +52,7 @@ final class GroupCommands {
                 text(group, "name"),
                 text(group, "state"),
                 text(group, "members"),
-                text(group, "lag"),
+                lag(group),
                 orDash(group, "protocol")
             };
         }
@@ -77,7 +86,7 @@ final class GroupCommands {
             JsonNode group = broker.get(path(""));
             out().println("name   " + text(group, "name"));
             out().println("state  " + text(group, "state"));
-            out().println("lag    " + text(group, "lag"));
+            out().println("lag    " + lag(group));
             var members = new Table("MEMBER", "ADDRESS", "ASSIGNED");
             for (JsonNode member : group.path("members")) {
                 String assigned =
@@ -94,10 +103,19 @@ final class GroupCommands {
             members.print(out());
             var positions = new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG");
             for (JsonNode each : group.path("positions")) {
+                boolean available = each.path("end").asLong() >= 0;
                 positions.row(
                         text(each, "topic"),
                         text(each, "partition"),
                         text(each, "offset"),
+                        available ? text(each, "end") : "unknown",
+                        available ? text(each, "lag") : "unknown");
+            }
+            for (JsonNode each : group.path("uncommitted")) {
+                positions.row(
+                        text(each, "topic"),
+                        text(each, "partition"),
+                        "none",
                         text(each, "end"),
                         text(each, "lag"));
             }
@@ -115,7 +133,7 @@ final class GroupCommands {
                 paramLabel = "WHERE",
                 description =
                         "earliest, latest, an offset, a time (2026-12-19T18:00:00Z) or a while ago"
-                                + " (10m, 2h, 7d).")
+                            + " (10m, 2h, 7d). With --partition also next, which skips one record.")
         private String to = "";
 
         @Option(
@@ -156,7 +174,7 @@ final class GroupCommands {
 
         private ObjectNode target() {
             ObjectNode body = ControlClient.MAPPER.createObjectNode();
-            if (to.equalsIgnoreCase("earliest") || to.equalsIgnoreCase("latest")) {
+            if (to.matches("(?i)earliest|latest|next")) {
                 return body.put("to", to);
             }
             if (to.matches("[0-9]{1,18}")) {

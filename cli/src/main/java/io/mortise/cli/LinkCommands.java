@@ -101,19 +101,15 @@ final class LinkCommands {
             if (!text(status, "lastError").isEmpty()) {
                 out().println("problem " + text(status, "lastError"));
             }
-            var table = new Table("TOPIC", "PARTITION", "END", "LAG");
-            for (JsonNode lag : status.path("lag")) {
-                table.row(
-                        text(lag, "topic"),
-                        text(lag, "partition"),
-                        text(lag, "position"),
-                        text(lag, "lag"));
-            }
-            table.print(out());
+            ConnectorLag.print(status, "END", out());
+            boolean groupsKnown = link.path("groupsKnown").asBoolean();
             if (link.has("groups")) {
-                var groups = new Table("GROUP", "STATE");
+                var groups = new Table("GROUP", groupsKnown ? "STATE" : "LAST KNOWN STATE");
                 link.path("groups").forEach(it -> groups.row(text(it, "name"), text(it, "state")));
                 groups.print(out());
+            }
+            if (!groupsKnown) {
+                out().println("the state of the groups is unknown");
             }
             if (link.has("promoted")) {
                 var promoted = new Table("TOPIC", "STATE", "TO COPY BACK");

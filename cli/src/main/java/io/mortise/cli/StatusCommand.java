@@ -60,12 +60,7 @@ final class StatusCommand extends BrokerCommand {
                         .valueStream()
                         .map(it -> text(it, "name"))
                         .collect(Collectors.toSet());
-        AttentionLines.read(broker).stream()
-                .filter(
-                        it ->
-                                !text(it, "kind").equals("alarm")
-                                        || !printed.contains(text(it, "name")))
-                .forEach(it -> AttentionLines.print(it, out));
+        AttentionLines.read(broker, printed).forEach(out::println);
         out.println("version   " + text(cluster, "version"));
         if (cluster.has("features")) { // Absent before 0.9.0.
             List<String> features =

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -115,13 +116,14 @@ final class TopCommand extends BrokerCommand {
                                 .isPresent();
         do {
             List<Table> tables = shown.stream().map(it -> table(broker, it)).toList();
-            List<JsonNode> attention = kind == null ? AttentionLines.read(broker) : List.of();
+            List<String> attention =
+                    kind == null ? AttentionLines.read(broker, Set.of()) : List.of();
             plainOut().print(refreshes ? CLEAR_SCREEN : "");
             for (Table table : tables) {
                 table.print(out());
                 out().println();
             }
-            attention.forEach(it -> AttentionLines.print(it, out()));
+            attention.forEach(out()::println);
             out().flush();
             LockSupport.parkNanos(refreshes ? TimeUnit.SECONDS.toNanos(REFRESH_SECONDS) : 0);
         } while (refreshes && !Thread.currentThread().isInterrupted());
@@ -163,6 +165,9 @@ final class TopCommand extends BrokerCommand {
     }
 
     private static Column member(String name) {
+        if (name.equals("lag")) {
+            return new Column("LAG", GroupCommands::lag);
+        }
         return new Column(
                 name.toUpperCase(Locale.ROOT),
                 row ->

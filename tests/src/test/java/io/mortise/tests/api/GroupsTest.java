@@ -8,6 +8,10 @@ import static io.mortise.tests.api.LiveApi.poll;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.mortise.spi.testing.Await;
+
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -86,6 +90,81 @@ class GroupsTest {
         api.command(0, "group", "describe", name, "--protocol", "kafka");
         api.command(0, "group", "delete", name);
         api.refused(404, "GET", path, "");
+    }
+
+    @Test
+    void aPartitionWithoutACommitCountsTowardsTheLagAndTheLoss() throws Exception {
+        topicOfThree("partly");
+        api.post("/groups/partly/create", "{'to': 'latest', 'topic': 'partly', 'partition': 1}");
+
+        JsonNode group = api.get("/groups/partly");
+        assertThat(group.path("lag").asInt()).isEqualTo(3);
+        assertThat(group.path("lagKnown").asBoolean()).isTrue();
+        assertThat(column(group.path("positions"), "partition")).containsExactly("1");
+        assertThat(group.at("/uncommitted/0"))
+                .isEqualTo(
+                        json(
+                                """
+                                {'topic': 'partly', 'partition': 0, 'offset': 0,
+                                 'end': 3, 'lag': 3, 'stalled': false}\
+                                """));
+        assertThat(api.command(0, "group", "describe", "partly"))
+                .containsPattern("partly +0 +none +3 +3\n");
+        assertThat(
+                        api.post("/groups/partly/reset", "{'to': 'latest', 'preview': true}")
+                                .at("/loss/count")
+                                .asInt())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void theLagOfAGroupThatNeverCommitsIsUnknown() throws Exception {
+        topicOfThree("silent");
+        try (var consumer = api.kafka("silent", "classic")) {
+            consumer.subscribe(List.of("silent"));
+            poll(consumer, 3);
+
+            assertThat(api.get("/groups/silent").path("lagKnown").asBoolean(true)).isFalse();
+            assertThat(api.command(0, "group", "list"))
+                    .containsPattern("silent .* unknown +kafka\n");
+            Await.until(
+                    "the metric",
+                    () ->
+                            api.broker()
+                                    .administration()
+                                    .metrics()
+                                    .contains(
+                                            "mortise_consumer_group_lag_records{group=\"silent\",tenant=\"default\"}"
+                                                + " NaN"));
+        }
+    }
+
+    @Test
+    void aResetToNextSkipsOneRecordEvenIfItIsConfirmedTwice() throws Exception {
+        topicOfThree("poison");
+        api.post("/groups/poison/create", "{'to': 'earliest', 'topic': 'poison'}");
+        String reset = "/groups/poison/reset";
+        String next = "{'to': 'next', 'topic': 'poison', 'partition': 0, ";
+        assertThat(api.refused(400, "POST", reset, "{'to': 'next'}")).contains("'partition'");
+        assertThat(
+                        api.refused(
+                                400,
+                                "POST",
+                                reset,
+                                "{'to': 'next', 'topic': 'poison', 'partition': 1}"))
+                .contains("no record to skip");
+
+        JsonNode loss = api.post(reset, next + "'preview': true}").path("loss");
+        assertThat(loss.path("count").asInt()).isOne();
+        String confirmation = next + "'bounds': " + loss.path("bounds") + "}";
+        assertThat(api.post(reset, confirmation).at("/loss/count").asInt()).isOne();
+        assertThat(api.post(reset, confirmation).at("/loss/count").asInt(-1)).isZero();
+        api.command(0, "group", "reset", "poison", "--to=next", "--topic=poison", "--partition=0");
+
+        try (var consumer = api.kafka("poison", "classic")) {
+            consumer.subscribe(List.of("poison"));
+            assertThat(poll(consumer, 1)).containsExactly("c");
+        }
     }
 
     @Test

@@ -121,7 +121,7 @@ class ReadmeTest {
         } else if (!command.equals("./mortise test")) {
             String output = terminal.run(command);
             if (command.startsWith("./mortise connector create")) {
-                // A connector is RETRYING while it connects, and stays so without its topic.
+                // A connector is STARTING while it connects, and RETRYING without its topic.
                 terminal.run("until ./mortise connector list | grep RUNNING; do sleep 1; done");
             }
             if (!comment.isEmpty() && command.matches(".*(kcat|amqp-publish) .*")) {

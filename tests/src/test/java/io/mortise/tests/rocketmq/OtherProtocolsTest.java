@@ -285,8 +285,12 @@ class OtherProtocolsTest {
                 groups("GET", "", "search", "twins", "after", first.path("next").asText());
         assertThat(first.findValuesAsText("protocol")).containsExactly("kafka");
         assertThat(second.findValuesAsText("protocol")).containsExactly("rocketmq");
-        assertThat(groups("GET", "/twins").findValuesAsText("partition")).containsExactly("1");
-        assertThat(groups("GET", "/twins", "protocol", "RocketMQ").findValuesAsText("partition"))
+        assertThat(groups("GET", "/twins").path("positions").findValuesAsText("partition"))
+                .containsExactly("1");
+        assertThat(
+                        groups("GET", "/twins", "protocol", "RocketMQ")
+                                .path("positions")
+                                .findValuesAsText("partition"))
                 .containsExactly("2");
 
         groups("DELETE", "/twins", "protocol", "rocketmq");

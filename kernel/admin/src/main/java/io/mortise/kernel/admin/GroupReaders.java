@@ -100,14 +100,8 @@ public final class GroupReaders implements TopicReaders {
     }
 
     private @Nullable Long lag(Group group, Topic topic) {
-        List<Position> positions =
-                group.positions().stream().filter(it -> it.topic().equals(topic.name())).toList();
-        if (positions.isEmpty()) {
-            return null;
-        }
-        return positions.stream()
-                .mapToLong(it -> TopicFigures.lag(it, TopicFigures.end(topics, topic.tenant(), it)))
-                .sum();
+        GroupLag lag = GroupLag.of(topics, topic.tenant(), group, topic.name()::equals);
+        return lag.known() && !lag.partitions().isEmpty() ? lag.total() : null;
     }
 
     @Override

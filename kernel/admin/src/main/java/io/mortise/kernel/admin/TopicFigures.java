@@ -3,11 +3,8 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.partition.TransactionalPartition;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
-import io.mortise.spi.protocol.ConsumerGroups.Position;
 
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -48,24 +45,6 @@ public final class TopicFigures {
     public static long hiddenIn(Partition partition) {
         long highWatermark = partition.highWatermark(); // Read first: both may advance.
         return Math.max(0, highWatermark - partition.lastStableOffset());
-    }
-
-    /** Returns how many records before {@code end} the group has not confirmed. */
-    public static long lag(Position position, long end) {
-        return Math.max(0, end - position.offset() - position.confirmedBeyond());
-    }
-
-    /**
-     * Returns the partition's high watermark, or -1 if the partition is unavailable or the topic
-     * has been deleted.
-     */
-    public static long end(Topics topics, TenantId tenant, Position position) {
-        Topic topic = topics.find(tenant, position.topic());
-        Partition partition =
-                topic == null || position.partition() >= topic.partitionCount()
-                        ? null
-                        : topic.partition(position.partition());
-        return partition == null ? -1 : partition.highWatermark();
     }
 
     /** Returns the number of partitions whose logs are not open, as without their engine. */

@@ -407,14 +407,8 @@ public final class ConnectorRuntime implements AutoCloseable {
      * @param definition the connector, which need not be stored
      * @throws RefusedException if the test fails, with a user-readable reason
      */
-    public void test(ConnectorDefinition definition) {
-        TaskGroup group = group(definition, () -> {});
-        PluginCall.call(
-                group,
-                () -> {
-                    group.connector().test(new HostedTaskContext(group, 0, 0, ""));
-                    return true;
-                });
+    public ConnectionTest test(ConnectorDefinition definition) {
+        return ConnectionTest.run(group(definition, () -> {}));
     }
 
     /** Reads the access rules of a link's source. Blocks. */
@@ -621,14 +615,14 @@ public final class ConnectorRuntime implements AutoCloseable {
         ConnectorDefinition definition = existing(metadata.image(), name);
         ConnectorStatus status = running.status(name);
         if (status != null) {
-            return status;
+            return status.withStartingTasks();
         }
         if (definition.paused()) {
             return ConnectorStatus.idle(State.PAUSED, "");
         }
         return plugins.find(definition.plugin()) == null
                 ? ConnectorStatus.idle(State.UNASSIGNED, plugins.absenceOf(definition.plugin()))
-                : ConnectorStatus.idle(State.RETRYING, ""); // Its tasks are about to start.
+                : ConnectorStatus.idle(State.STARTING, "");
     }
 
     /**

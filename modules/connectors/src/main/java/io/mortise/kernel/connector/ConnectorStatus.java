@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
@@ -79,6 +81,24 @@ public record ConnectorStatus(
                 tasks);
     }
 
+    /**
+     * Returns this status with {@link State#STARTING} for what is not running yet and has no error.
+     * The tasks report both that and a real retry as {@link State#RETRYING}, because their reports
+     * are a format between nodes.
+     */
+    ConnectorStatus withStartingTasks() {
+        return tasks.isEmpty()
+                ? idle(shown(state, lastError), lastError)
+                : of(
+                        tasks.stream()
+                                .map(it -> it.with(it.node, shown(it.state, it.lastError)))
+                                .toList());
+    }
+
+    private static State shown(State state, String error) {
+        return state == State.RETRYING && error.isEmpty() ? State.STARTING : state;
+    }
+
     /** The state of a connector or task. */
     public enum State {
         /** The plugin is not installed or not started, or no node of the pool can run it. */
@@ -86,6 +106,8 @@ public record ConnectorStatus(
         /** The connector is defined but paused. */
         PAUSED,
         RUNNING,
+        /** The tasks are connecting, and none has reported a problem. */
+        STARTING,
         /** The external system is unavailable or does not answer, and the task keeps trying. */
         RETRYING,
         /** An operator must correct the cause and restart the connector. */
@@ -123,10 +145,14 @@ public record ConnectorStatus(
         }
 
         public TaskStatus on(int nodeId) {
+            return with(nodeId, state);
+        }
+
+        private TaskStatus with(@Nullable Integer nodeId, State newState) {
             return new TaskStatus(
                     task,
                     nodeId,
-                    state,
+                    newState,
                     attempts,
                     lastError,
                     written,
@@ -142,6 +168,18 @@ public record ConnectorStatus(
      *
      * @param position the next offset that the external system does not have
      * @param lag the number of records between that position and the readable end of the log
+     * @param staleSeconds null if the lag is current. Otherwise it is unknown, and {@code lag}
+     *     counts up to the end that a link's source reported this long ago
      */
-    public record PartitionLag(String topic, int partition, long position, long lag) {}
+    public record PartitionLag(
+            String topic,
+            int partition,
+            long position,
+            long lag,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long staleSeconds) {
+        /** Creates a current lag. */
+        public PartitionLag(String topic, int partition, long position, long lag) {
+            this(topic, partition, position, lag, null);
+        }
+    }
 }

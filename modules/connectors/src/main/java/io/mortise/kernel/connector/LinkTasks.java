@@ -15,6 +15,9 @@ public interface LinkTasks {
     interface Copy extends TaskThread.Work {
         /** Returns the progress of each partition. Thread-safe. */
         List<PartitionLag> lag();
+
+        /** Returns true if the task runs, and has recently read the source's ends. Thread-safe. */
+        boolean knowsLag();
     }
 
     /** Opens a task. Called on its thread. */

@@ -63,7 +63,12 @@ final class SourceRunner implements TaskRunner {
                         .links()
                         .open(group, link, group.context(index), thread, counts);
         lag = work::lag;
-        group.showLag(index, () -> (double) work.lag().stream().mapToLong(PartitionLag::lag).sum());
+        group.showLag(
+                index,
+                () ->
+                        work.knowsLag()
+                                ? (double) work.lag().stream().mapToLong(PartitionLag::lag).sum()
+                                : Double.NaN);
         return work;
     }
 

@@ -278,7 +278,7 @@ public final class TaskThread {
      * Returns the state. A connected task is not shown as running while a call is overdue, or
      * before its first success after a failure.
      */
-    State state() {
+    public State state() {
         State current = failure == null ? state : State.FAILED;
         boolean stalled = !lastError.isEmpty() || waitingSeconds() >= SLOW_SECONDS;
         return current == State.RUNNING && stalled && !polling ? State.RETRYING : current;

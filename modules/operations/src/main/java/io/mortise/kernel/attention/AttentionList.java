@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ public final class AttentionList implements AutoCloseable {
     static final int MAX_SERIES = 1_000;
 
     private static final int MAX_LABEL_LENGTH = 255;
+    private static final long STALE_SECONDS = 60;
 
     /** A finding, and the time of the monotonic clock at which it began. */
     public record Entry(Finding finding, long sinceNanos) {}
@@ -47,6 +49,7 @@ public final class AttentionList implements AutoCloseable {
     private final Clock clock;
     private final List<Supplier<Stream<Finding>>> sources = new CopyOnWriteArrayList<>();
     private volatile List<Entry> entries = List.of();
+    private volatile long updatedNanos;
 
     // Guarded by this.
     private Map<Key, Entry> known = Map.of();
@@ -56,6 +59,7 @@ public final class AttentionList implements AutoCloseable {
     public AttentionList(BrokerMetrics metrics, Clock clock) {
         this.metrics = metrics;
         this.clock = clock;
+        this.updatedNanos = clock.nanoTime();
     }
 
     public void watch(Supplier<Stream<Finding>> source) {
@@ -69,6 +73,12 @@ public final class AttentionList implements AutoCloseable {
 
     public long ageSeconds(Entry entry) {
         return TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime() - entry.sinceNanos());
+    }
+
+    /** Returns the time since the last update, if a source has hung or failed for a minute. */
+    public OptionalLong staleSeconds() {
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime() - updatedNanos);
+        return seconds < STALE_SECONDS ? OptionalLong.empty() : OptionalLong.of(seconds);
     }
 
     /** Asks all sources. May block. */
@@ -89,6 +99,7 @@ public final class AttentionList implements AutoCloseable {
         }
         known = next;
         entries = select(next, now);
+        updatedNanos = now;
         export(entries);
     }
 

@@ -5,13 +5,13 @@ package io.mortise.kernel.attention;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.admin.GroupLag;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.load.GroupMetrics.PolledGroup;
 import io.mortise.kernel.node.Finding;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
-import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroups.Assignment;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
@@ -68,6 +68,7 @@ public final class StuckGroups {
             int partition,
             long offset,
             long lag,
+            boolean committed,
             boolean hasConsumer,
             long lastedNanos) {}
 
@@ -119,7 +120,7 @@ public final class StuckGroups {
     private static Finding finding(Key key, List<Stall> all) {
         Stall worst = all.stream().max(Comparator.comparingLong(Stall::lag)).orElseThrow();
         String cause =
-                "%s at offset %d of %s-%d, with a lag of %d%s"
+                "%s at offset %d of %s-%d, with a lag of %d%s%s"
                         .formatted(
                                 worst.hasConsumer()
                                         ? "it makes no progress"
@@ -128,6 +129,7 @@ public final class StuckGroups {
                                 worst.topic(),
                                 worst.partition(),
                                 worst.lag(),
+                                worst.committed() ? "" : "; it has never committed there",
                                 all.size() == 1 ? "" : "; " + all.size() + " partitions are stuck");
         return new Finding(
                 STUCK,
@@ -174,67 +176,46 @@ public final class StuckGroups {
                         .flatMap(it -> it.assignments().stream())
                         .collect(Collectors.toSet());
         List<Stall> stuck = new ArrayList<>();
-        positions(group, assigned)
-                .forEach(
-                        (at, position) -> {
-                            Topic topic = topics.find(polled.tenant(), at.topic());
-                            Partition log =
-                                    topic == null || at.partition() >= topic.partitionCount()
-                                            ? null
-                                            : topic.partition(at.partition());
-                            if (log == null) {
-                                return;
-                            }
-                            // RocketMQ's clients assign the partitions themselves.
-                            boolean hasConsumer =
-                                    assigned.isEmpty()
-                                            ? !group.members().isEmpty()
-                                            : assigned.contains(at);
-                            long now = clock.nanoTime();
-                            Progress state = advance(before.get(at), position, log, now);
-                            after.put(at, state);
-                            if (isStuck(state, hasConsumer, log, now)) {
-                                stuck.add(
-                                        new Stall(
-                                                at.topic(),
-                                                at.partition(),
-                                                state.unreadFrom,
-                                                log.highWatermark() - state.unreadFrom,
-                                                hasConsumer,
-                                                now - state.sinceNanos));
-                            }
-                        });
+        for (GroupLag.PartitionLag each :
+                GroupLag.of(topics, polled.tenant(), group, _ -> true).partitions()) {
+            Partition log = each.log();
+            if (log == null) {
+                continue;
+            }
+            Assignment at = each.assignment();
+            // RocketMQ's clients assign the partitions themselves.
+            boolean hasConsumer =
+                    assigned.isEmpty()
+                            ? each.committed() && !group.members().isEmpty()
+                            : assigned.contains(at);
+            long now = clock.nanoTime();
+            Progress state = advance(before.get(at), each, log, now);
+            after.put(at, state);
+            if (isStuck(state, hasConsumer, log, now)) {
+                stuck.add(
+                        new Stall(
+                                at.topic(),
+                                at.partition(),
+                                Math.max(state.unreadFrom, log.logStartOffset()),
+                                each.lag(),
+                                each.committed(),
+                                hasConsumer,
+                                now - state.sinceNanos));
+            }
+        }
         return stuck;
     }
 
-    /**
-     * Adds the assigned partitions without a position, with -1, if the group commits in others of
-     * their topic. It may be stuck at their first record.
-     */
-    private static Map<Assignment, Position> positions(Group group, Set<Assignment> assigned) {
-        Map<Assignment, Position> positions = new HashMap<>();
-        group.positions()
-                .forEach(it -> positions.put(new Assignment(it.topic(), it.partition()), it));
-        Set<String> committed =
-                group.positions().stream().map(Position::topic).collect(Collectors.toSet());
-        assigned.stream()
-                .filter(it -> committed.contains(it.topic()))
-                .forEach(
-                        it ->
-                                positions.putIfAbsent(
-                                        it, new Position(it.topic(), it.partition(), -1)));
-        return positions;
-    }
-
     private static Progress advance(
-            @Nullable Progress known, Position position, Partition log, long now) {
+            @Nullable Progress known, GroupLag.PartitionLag partition, Partition log, long now) {
         Progress state = known == null ? new Progress() : known;
+        Position position = partition.position();
         long end = log.lastStableOffset();
-        long done = position.offset() + position.confirmedBeyond();
+        // Without a commit, the position follows the log's start, which is not progress.
+        long done = partition.committed() ? position.offset() + position.confirmedBeyond() : -1;
         if (known == null || done != state.position || done >= end) {
             state.position = done;
-            // Without a position, a consumer may have begun at the end of the log.
-            state.restart(position.offset() < 0 || done >= end ? end : position.offset(), end, now);
+            state.restart(done >= end ? end : position.offset(), end, now);
         } else if (state.unreadFrom >= state.dueEnd || log.logStartOffset() >= end) {
             state.restart(Math.max(state.unreadFrom, log.logStartOffset()), end, now);
         }

@@ -4,13 +4,12 @@ package io.mortise.kernel.load;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.admin.GroupLag;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.metrics.MeteredScope;
 import io.mortise.kernel.metrics.ReaderProgress;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.Partition;
-import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Reports the lag of consumer groups. The protocols are polled in the background, because a scrape
@@ -54,9 +53,15 @@ public final class GroupMetrics implements AutoCloseable {
 
     private record Name(String tenant, String group) {}
 
-    private record State(Name name, long lag, long members) {
+    private record State(Name name, long lag, boolean lagKnown, long members) {
         State plus(State other) {
-            return new State(name, lag + other.lag, members + other.members);
+            return new State(
+                    name, lag + other.lag, lagKnown && other.lagKnown, members + other.members);
+        }
+
+        /** A positive lower bound is still reported, so that alerts on the lag keep firing. */
+        double reportedLag() {
+            return lagKnown || lag > 0 ? (double) lag : Double.NaN;
         }
     }
 
@@ -72,6 +77,10 @@ public final class GroupMetrics implements AutoCloseable {
     private volatile Map<Name, State> named = Map.of();
     private volatile int groups;
     private volatile long lag;
+
+    /** False if the last poll could not list all groups, and before the first one. */
+    private volatile boolean totalsKnown;
+
     private volatile boolean closed;
 
     // Used only by the polling task.
@@ -96,13 +105,17 @@ public final class GroupMetrics implements AutoCloseable {
         this.protocols = protocols;
         this.tenants = tenants;
         this.topics = topics;
-        metrics.kernel().gauge("mortise_consumer_groups", "Consumer groups", () -> groups);
+        metrics.kernel().gauge("mortise_consumer_groups", "Consumer groups", () -> total(groups));
         metrics.kernel()
                 .gauge(
                         "mortise_consumer_groups_lag_records",
                         "Total lag of all consumer groups in records",
-                        () -> lag);
+                        () -> total(lag));
         this.ticks = scheduler.repeat(this::tick, TimeUnit.SECONDS.toNanos(TICK_SECONDS));
+    }
+
+    private double total(long value) {
+        return totalsKnown ? (double) value : Double.NaN;
     }
 
     private void tick() {
@@ -113,32 +126,37 @@ public final class GroupMetrics implements AutoCloseable {
             List<State> all = new ArrayList<>();
             List<ReaderProgress> positions = new ArrayList<>();
             List<PolledGroup> polled = new ArrayList<>();
+            boolean complete = true;
             for (Map.Entry<String, ConsumerGroups> protocol : protocols.get().entrySet()) {
                 for (TenantId tenant : tenants.get()) {
-                    for (Group group : ask(protocol.getValue(), tenant)) {
+                    Collection<String> names = answer(protocol.getValue().groupNames(tenant));
+                    if (names == null) {
+                        complete = false;
+                        continue;
+                    }
+                    for (Group group : ask(protocol.getValue(), tenant, names)) {
                         polled.add(new PolledGroup(protocol.getKey(), tenant, group));
                         all.add(measure(tenant, group, positions));
                     }
                 }
             }
             show(all);
+            totalsKnown = complete;
             observer.accept(polled, positions);
         } catch (TimeoutException slow) {
-            LOG.debug(
-                    "The query for consumer groups timed out; their metrics keep the previous"
-                            + " values",
-                    slow);
+            named = Map.of();
+            totalsKnown = false;
+            LOG.debug("The query for consumer groups timed out; their metrics are unknown", slow);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         ticksToSkip = groups / GROUPS_PER_TICK;
     }
 
-    private List<Group> ask(ConsumerGroups protocol, TenantId tenant)
+    private List<Group> ask(ConsumerGroups protocol, TenantId tenant, Collection<String> names)
             throws InterruptedException, TimeoutException {
-        Collection<String> names = answer(protocol.groupNames(tenant));
         List<Group> found = new ArrayList<>();
-        for (String name : names == null ? List.<String>of() : names) {
+        for (String name : names) {
             Group group = closed ? null : answer(protocol.group(tenant, name));
             if (group != null) {
                 found.add(group);
@@ -148,19 +166,18 @@ public final class GroupMetrics implements AutoCloseable {
     }
 
     private State measure(TenantId tenant, Group group, List<ReaderProgress> positions) {
-        long behind = 0;
-        for (Position it : group.positions()) {
-            long lagOfPartition = lag(tenant, it);
-            behind += lagOfPartition;
+        GroupLag behind = GroupLag.of(topics, tenant, group, _ -> true);
+        for (GroupLag.PartitionLag each : behind.partitions()) {
+            Position it = each.position();
+            long finished = each.committed() ? it.offset() + it.confirmedBeyond() : -1;
             positions.add(
-                    new ReaderProgress(
-                            tenant,
-                            group.name(),
-                            it.topic(),
-                            it.offset() + it.confirmedBeyond(),
-                            lagOfPartition));
+                    new ReaderProgress(tenant, group.name(), it.topic(), finished, each.lag()));
         }
-        return new State(new Name(tenant.name(), group.name()), behind, group.members().size());
+        return new State(
+                new Name(tenant.name(), group.name()),
+                behind.total(),
+                behind.known(),
+                group.members().size());
     }
 
     /**
@@ -177,22 +194,6 @@ public final class GroupMetrics implements AutoCloseable {
                     refused);
             return null;
         }
-    }
-
-    /** Returns the lag in one partition, excluding records that retention has deleted. */
-    private long lag(TenantId tenant, Position position) {
-        Topic topic = topics.find(tenant, position.topic());
-        Partition log =
-                topic == null || position.partition() >= topic.partitionCount()
-                        ? null
-                        : topic.partition(position.partition());
-        return log == null
-                ? 0
-                : Math.max(
-                        0,
-                        log.highWatermark()
-                                - Math.max(position.offset(), log.logStartOffset())
-                                - position.confirmedBeyond());
     }
 
     private void show(List<State> all) {
@@ -222,19 +223,19 @@ public final class GroupMetrics implements AutoCloseable {
         scope.gauge(
                 "mortise_consumer_group_lag_records",
                 "Lag of a consumer group: records that it has not committed yet",
-                () -> value(name, State::lag),
+                () -> value(name, State::reportedLag),
                 labels);
         scope.gauge(
                 "mortise_consumer_group_members",
                 "Clients in a consumer group",
-                () -> value(name, State::members),
+                () -> value(name, it -> (double) it.members()),
                 labels);
         return scope;
     }
 
-    private double value(Name name, ToLongFunction<State> figure) {
+    private double value(Name name, ToDoubleFunction<State> figure) {
         State state = named.get(name);
-        return state == null ? Double.NaN : (double) figure.applyAsLong(state);
+        return state == null ? Double.NaN : figure.applyAsDouble(state);
     }
 
     @Override

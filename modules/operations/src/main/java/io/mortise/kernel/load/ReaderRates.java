@@ -54,10 +54,12 @@ public final class ReaderRates {
     Map<Key, LoadBoard.Use> update(List<ReaderProgress> positions, double seconds) {
         Map<Reading, Sum> sums = new HashMap<>();
         for (ReaderProgress it : positions) {
-            sums.merge(
-                    new Reading(new Key(it.tenant().name(), it.reader()), it.topic()),
-                    new Sum(1, it.position(), it.lag()),
-                    Sum::plus);
+            if (it.position() >= 0) {
+                sums.merge(
+                        new Reading(new Key(it.tenant().name(), it.reader()), it.topic()),
+                        new Sum(1, it.position(), it.lag()),
+                        Sum::plus);
+            }
         }
         Map<Reading, Rates> next = new HashMap<>();
         Map<Key, LoadBoard.Use> byReader = new HashMap<>();

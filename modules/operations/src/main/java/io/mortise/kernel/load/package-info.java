@@ -5,7 +5,8 @@
  * has its current rates, and a bounded number have a history and series for Prometheus. The
  * statistics of the last hour and the {@code $SYS} values are derived from the metrics.
  *
- * <p>Imports {@code metrics}, {@code partition}, {@code queue}, {@code routing}, {@code traffic}.
+ * <p>Imports {@code admin}, {@code metrics}, {@code partition}, {@code queue}, {@code routing},
+ * {@code traffic}.
  *
  * <ul>
  *   <li>Rates are never negative, even when plugins stop or start ({@code StatisticsTest}).

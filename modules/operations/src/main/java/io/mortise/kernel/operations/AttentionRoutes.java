@@ -9,6 +9,7 @@ import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.attention.AttentionList;
 import io.mortise.kernel.node.Finding;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,11 +21,14 @@ final class AttentionRoutes {
     private AttentionRoutes() {}
 
     static void add(AdminRouter router, AttentionList list) {
-        router.route(
-                "GET",
-                "/attention",
-                Right.CHECKED_BY_HANDLER,
-                call -> Map.of("entries", rows(call, list)));
+        router.route("GET", "/attention", Right.CHECKED_BY_HANDLER, call -> answer(call, list));
+    }
+
+    private static Object answer(AdminCall call, AttentionList list) {
+        Map<String, Object> answer = new LinkedHashMap<>();
+        answer.put("entries", rows(call, list));
+        list.staleSeconds().ifPresent(it -> answer.put("staleSeconds", it));
+        return answer;
     }
 
     private static List<Row> rows(AdminCall call, AttentionList list) {

@@ -3,6 +3,7 @@
 package io.mortise.kernel.operations;
 
 import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.GroupLag;
 import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
@@ -12,6 +13,7 @@ import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups.Assignment;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -19,8 +21,10 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -38,7 +42,9 @@ final class GroupReset {
         EARLIEST,
         LATEST,
         TIME,
-        OFFSET
+        OFFSET,
+        /** The offset after the next record that the group would read. */
+        NEXT
     }
 
     /**
@@ -51,6 +57,7 @@ final class GroupReset {
 
     private final AdminCall call;
     private final Topics topics;
+    private final MessageBrowser browser;
     private final Target target;
     private final long timestampMillis;
     private final long offset;
@@ -58,7 +65,11 @@ final class GroupReset {
     private final int onlyPartition;
     private final Guard guard;
 
-    private GroupReset(AdminCall call, Topics topics, AdminCall.Body body) {
+    /** The offsets from which the group has records pending. Filled by {@link #moves}. */
+    private final Map<Assignment, Long> pendingFrom = new HashMap<>();
+
+    private GroupReset(AdminCall call, Topics topics, MessageBrowser browser, AdminCall.Body body) {
+        this.browser = browser;
         this.call = call;
         this.topics = topics;
         this.target = body.choice("to", Target.class, Target.LATEST);
@@ -73,16 +84,20 @@ final class GroupReset {
      * Parses the request. Refuses a body that has no target, or has members that do not apply to
      * the target.
      */
-    static GroupReset of(AdminCall call, Topics topics) {
+    static GroupReset of(AdminCall call, Topics topics, MessageBrowser browser) {
         AdminCall.Body body =
                 call.body(Guard.members("to", "timestamp", "offset", "topic", "partition"));
         if (!body.has("to")) {
-            throw AdminCall.invalid("'to' is missing: use earliest, latest, time or offset");
+            throw AdminCall.invalid("'to' is missing: use earliest, latest, time, offset or next");
         }
         if (body.has("partition") && (!body.has("topic") || body.integer("partition", 0) < 0)) {
             throw AdminCall.invalid("'partition' is counted from 0, and needs a 'topic'");
         }
-        return new GroupReset(call, topics, body);
+        var reset = new GroupReset(call, topics, browser, body);
+        if (reset.target == Target.NEXT && !body.has("partition")) {
+            throw AdminCall.invalid("'to': 'next' needs a 'topic' and a 'partition'");
+        }
+        return reset;
     }
 
     private static long argument(AdminCall.Body body, String name, boolean needed, String target) {
@@ -103,32 +118,37 @@ final class GroupReset {
 
     /** Returns the answer, in which the records that the group skips are the loss. */
     Object answer(List<Move> moves) {
-        long skipped =
-                moves.stream()
-                        .mapToLong(it -> it.from == null ? 0 : Math.max(0, it.to - it.from))
-                        .sum();
+        long skipped = moves.stream().mapToLong(it -> it.to - firstSkipped(it)).sum();
         List<String> bounds = isPreview() ? moves.stream().map(this::bound).toList() : List.of();
         return guard.answer(Map.of("positions", moves), Loss.of(skipped, bounds));
+    }
+
+    /** Returns the first offset that a move skips, or its target if it skips none. */
+    private long firstSkipped(Move move) {
+        var at = new Assignment(move.topic, move.partition);
+        return Math.min(pendingFrom.getOrDefault(at, move.to), move.to);
     }
 
     private String bound(Move move) {
         return existing(move.topic).id().uuid()
                 + (":" + move.partition)
-                + (":" + (move.from == null ? move.to : Math.min(move.from, move.to)))
+                + (":" + firstSkipped(move))
                 + (":" + move.to);
     }
 
     /**
-     * Returns the changes for the requested topic, or else for all partitions in which the group
-     * has a position. Never empty.
+     * Returns the changes for the requested topic, or else for all partitions that count towards
+     * the group's lag. Never empty.
      */
     List<Move> moves(Group group) {
-        Map<String, Map<Integer, Long>> now = new TreeMap<>();
-        group.positions()
-                .forEach(
-                        it ->
-                                now.computeIfAbsent(it.topic(), _ -> new TreeMap<>())
-                                        .put(it.partition(), it.offset()));
+        Map<String, Map<Integer, @Nullable Long>> now = new TreeMap<>();
+        for (var each : GroupLag.of(topics, call.tenant(), group, _ -> true).partitions()) {
+            Assignment at = each.assignment();
+            long from = each.position().offset();
+            pendingFrom.put(at, from);
+            now.computeIfAbsent(at.topic(), _ -> new TreeMap<>())
+                    .put(at.partition(), each.committed() ? from : null);
+        }
         List<Move> moves = new ArrayList<>();
         List<String> confirmed = guard.bounds();
         if (confirmed != null) {
@@ -143,7 +163,7 @@ final class GroupReset {
                     });
         } else {
             Topic topic = existing(onlyTopic);
-            Map<Integer, Long> offsets = now.getOrDefault(onlyTopic, Map.of());
+            Map<Integer, @Nullable Long> offsets = now.getOrDefault(onlyTopic, Map.of());
             IntStream indexes =
                     onlyPartition < 0
                             ? IntStream.range(0, topic.partitionCount())
@@ -158,7 +178,7 @@ final class GroupReset {
     }
 
     /** Refuses to skip records that the group had already passed at the time of the preview. */
-    private Move confirmedMove(String bound, Map<String, Map<Integer, Long>> now) {
+    private Move confirmedMove(String bound, Map<String, Map<Integer, @Nullable Long>> now) {
         Matcher shown = Guard.parse(BOUND, bound);
         Topic found = topics.find(new TopicId(UUID.fromString(shown.group(1))));
         if (found == null || !found.tenant().equals(call.tenant())) {
@@ -168,10 +188,11 @@ final class GroupReset {
         int index = Integer.parseInt(shown.group(2));
         long to = Long.parseLong(shown.group(4));
         Long from = now.getOrDefault(topic.name(), Map.of()).get(index);
-        if (from != null && from < Long.parseLong(shown.group(3))) {
+        Long pending = pendingFrom.get(new Assignment(topic.name(), index));
+        if (pending != null && pending < Long.parseLong(shown.group(3))) {
             throw Guard.outdated(
                     "the group's offset in %s-%d is now %d, so the reset would skip more records"
-                            .formatted(topic.name(), index, from));
+                            .formatted(topic.name(), index, pending));
         }
         return moveTo(partition(topic, index), from, to);
     }
@@ -196,12 +217,28 @@ final class GroupReset {
                     case EARLIEST -> 0;
                     case LATEST -> Long.MAX_VALUE;
                     case OFFSET -> offset;
+                    case NEXT -> nextRecord(partition, Objects.requireNonNullElse(from, 0L)) + 1;
                     case TIME ->
                             MessageBrowser.at(List.of(partition), timestampMillis)
                                     .firstEntry()
                                     .getValue();
                 };
         return moveTo(partition, from, wanted);
+    }
+
+    /** Returns the offset of the first committed record at or after the given one. */
+    private long nextRecord(Partition partition, long from) {
+        long start = Math.max(from, partition.logStartOffset());
+        MessageBrowser.Found found =
+                browser.read(
+                        new MessageBrowser.Query(List.of(partition), _ -> true, 1, 1),
+                        new TreeMap<>(Map.of(partition.index(), start)));
+        if (found.messages().isEmpty()) {
+            throw AdminCall.invalid(
+                    "found no record to skip in %s-%d from offset %d on"
+                            .formatted(partition.topic().name(), partition.index(), start));
+        }
+        return found.messages().getFirst().offset();
     }
 
     /** Clamps an offset outside the log to its start or end, as Kafka's own tool does. */

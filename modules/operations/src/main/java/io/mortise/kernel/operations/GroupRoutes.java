@@ -4,14 +4,15 @@ package io.mortise.kernel.operations;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.GroupLag;
 import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.ListOrder;
 import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
-import io.mortise.kernel.admin.TopicFigures;
 import io.mortise.kernel.attention.StuckGroups;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.load.Load;
 import io.mortise.kernel.traffic.Rates;
 import io.mortise.spi.Reason;
@@ -53,13 +54,20 @@ import java.util.stream.Stream;
 final class GroupRoutes {
     private final RunningProtocols protocols;
     private final Topics topics;
+    private final MessageBrowser browser;
     private final Load load;
     private final StuckGroups stuck;
 
     /** Held from the check of a change's bounds to its commit, so that no other one intervenes. */
     private final Lock changeLock = new ReentrantLock();
 
-    private GroupRoutes(RunningProtocols protocols, Topics topics, Load load, StuckGroups stuck) {
+    private GroupRoutes(
+            RunningProtocols protocols,
+            Topics topics,
+            MessageBrowser browser,
+            Load load,
+            StuckGroups stuck) {
+        this.browser = browser;
         this.load = load;
         this.stuck = stuck;
         this.protocols = protocols;
@@ -71,9 +79,10 @@ final class GroupRoutes {
             AdminRouter router,
             RunningProtocols protocols,
             Topics topics,
+            MessageBrowser browser,
             Load load,
             StuckGroups stuck) {
-        var routes = new GroupRoutes(protocols, topics, load, stuck);
+        var routes = new GroupRoutes(protocols, topics, browser, load, stuck);
         router.route("GET", "/groups", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "GET",
@@ -138,18 +147,7 @@ final class GroupRoutes {
                         rates,
                         Map.of(
                                 "lag",
-                                it ->
-                                        visiblePositions(call, it.read(tenant))
-                                                .mapToDouble(
-                                                        position ->
-                                                                (double)
-                                                                        TopicFigures.lag(
-                                                                                position,
-                                                                                TopicFigures.end(
-                                                                                        topics,
-                                                                                        tenant,
-                                                                                        position)))
-                                                .sum(),
+                                it -> (double) visibleLag(call, it.read(tenant)).total(),
                                 "growth",
                                 rates.andThen(it -> it.messagesIn() - it.messagesOut())::apply));
         Set<String> listed = new HashSet<>();
@@ -227,6 +225,16 @@ final class GroupRoutes {
                                                 it.topic()));
     }
 
+    private GroupLag visibleLag(AdminCall call, @Nullable Group group) {
+        return group == null
+                ? new GroupLag(List.of(), true)
+                : GroupLag.of(
+                        topics,
+                        call.tenant(),
+                        group,
+                        it -> call.allows(Operation.DESCRIBE, ResourceType.TOPIC, it));
+    }
+
     private Rates rates(AdminCall call, @Nullable Group group) {
         return group == null
                 ? Rates.ZERO
@@ -238,7 +246,7 @@ final class GroupRoutes {
     }
 
     private Object reset(AdminCall call) {
-        GroupReset reset = GroupReset.of(call, topics);
+        GroupReset reset = GroupReset.of(call, topics, browser);
         return exclusively(() -> reset(call, reset));
     }
 
@@ -270,7 +278,7 @@ final class GroupRoutes {
     private Object create(AdminCall call) {
         String wanted = call.query("protocol").text("protocol");
         String protocol = wanted.isEmpty() ? "kafka" : wanted.toLowerCase(Locale.ROOT);
-        GroupReset start = GroupReset.of(call, topics);
+        GroupReset start = GroupReset.of(call, topics, browser);
         String name = call.variable("name");
         ConsumerGroups owner = protocols.with(ConsumerGroups.class).get(protocol);
         if (owner == null) {
@@ -363,15 +371,15 @@ final class GroupRoutes {
     }
 
     private long lag(AdminCall call, List<Position> positions) {
-        return positions.stream()
-                .mapToLong(it -> TopicFigures.lag(it, TopicFigures.end(topics, call.tenant(), it)))
-                .sum();
+        var group = new Group("", "", List.of(), positions);
+        return GroupLag.of(topics, call.tenant(), group, _ -> true).total();
     }
 
     private Object row(AdminCall call, String protocol, Group group, boolean whole) {
         TenantId tenant = call.tenant();
-        long lag = 0;
+        GroupLag lag = visibleLag(call, group);
         List<Object> positions = new ArrayList<>();
+        List<Object> uncommitted = new ArrayList<>();
         Set<Assignment> stalled =
                 stuck.of(protocol, tenant, group.name()).stream()
                         .filter(
@@ -380,20 +388,16 @@ final class GroupRoutes {
                                                 Operation.DESCRIBE, ResourceType.TOPIC, it.topic()))
                         .map(it -> new Assignment(it.topic(), it.partition()))
                         .collect(Collectors.toSet());
-        for (Position position : visiblePositions(call, group).toList()) {
-            long end = TopicFigures.end(topics, tenant, position);
-            long behind = TopicFigures.lag(position, end);
-            lag += behind;
+        for (GroupLag.PartitionLag partition : lag.partitions()) {
+            Position position = partition.position();
             Map<String, Object> each = new LinkedHashMap<>();
             each.put("topic", position.topic());
             each.put("partition", position.partition());
             each.put("offset", position.offset());
-            each.put("end", end);
-            each.put("lag", behind);
-            each.put(
-                    "stalled",
-                    stalled.contains(new Assignment(position.topic(), position.partition())));
-            positions.add(each);
+            each.put("end", partition.end());
+            each.put("lag", partition.lag());
+            each.put("stalled", stalled.contains(partition.assignment()));
+            (partition.committed() ? positions : uncommitted).add(each);
         }
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", group.name());
@@ -404,11 +408,13 @@ final class GroupRoutes {
                 whole
                         ? group.members().stream().map(it -> visible(call, it)).toList()
                         : group.members().size());
-        row.put("lag", lag);
+        row.put("lag", lag.total());
+        row.put("lagKnown", lag.known());
         row.put("stalled", !stalled.isEmpty());
         row.put("rates", rates(call, group));
         if (whole) {
             row.put("positions", positions);
+            row.put("uncommitted", uncommitted);
         }
         return row;
     }

@@ -110,7 +110,7 @@ public final class OperationsService implements LoadService {
                 new QueueLosses(topics, node.queues(), node.held().directory(), protocols, clock));
         ClientRoutes.add(admin, core.listeners(), sessions.directory(), measured.clients());
         SessionRoutes.add(admin, sessions.directory(), node.queues());
-        GroupRoutes.add(admin, protocols, topics, measured, watching.groups());
+        GroupRoutes.add(admin, protocols, topics, browser, measured, watching.groups());
         QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());

@@ -566,7 +566,7 @@ paths:
       operationId: listAttention
       tags: [broker]
       summary: List what needs attention
-      description: The most urgent kind comes first, and at most 100 entries of each. An entry needs `describe` on its resource; alarms and refused publishers need it on the cluster resource `broker`.
+      description: The most urgent kind comes first, and at most 100 entries of each. An entry needs `describe` on its resource; alarms, refused publishers and full queues need it on the cluster resource `broker`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
         '200':
@@ -577,13 +577,14 @@ paths:
                 type: object
                 required: [entries]
                 properties:
+                  staleSeconds: {type: integer, format: int64, description: 'Present if the broker has failed to update the list for a minute or more: the time since the last update'}
                   entries:
                     type: array
                     items:
                       type: object
                       required: [kind, name, cause, ageSeconds, remedy, link]
                       properties:
-                        kind: {type: string, x-extensible-enum: [alarm, connector-failed, connector-retrying, backlog-dropped, backlog-near-limit, publisher-refused, group-stuck, queue-stuck, messages-returning, queue-growing, connector-without-author]}
+                        kind: {type: string, x-extensible-enum: [alarm, connector-failed, connector-retrying, backlog-dropped, backlog-near-limit, publisher-refused, queue-full, group-stuck, queue-stuck, messages-returning, queue-growing, connector-without-author]}
                         name: {type: string, description: The affected resource}
                         cause: {type: string}
                         ageSeconds: {type: integer, format: int64}
@@ -661,7 +662,20 @@ paths:
                             topic: {type: string}
                             partition: {type: integer}
                             offset: {type: integer, format: int64}
-                            end: {type: integer, format: int64, description: 'The end offset, or -1 if the partition is unavailable'}
+                            end: {type: integer, format: int64, description: 'The end offset, or -1 if the partition is unavailable. The lag is then unknown, and given as 0'}
+                            lag: {type: integer, format: int64}
+                            stalled: {type: boolean}
+                      uncommitted:
+                        type: array
+                        description: The partitions with records in which the group has no offset, although it has one in the same topic. They count towards its lag
+                        items:
+                          type: object
+                          required: [topic, partition, offset, end, lag, stalled]
+                          properties:
+                            topic: {type: string}
+                            partition: {type: integer}
+                            offset: {type: integer, format: int64, description: The start of the log}
+                            end: {type: integer, format: int64}
                             lag: {type: integer, format: int64}
                             stalled: {type: boolean}
         default: {$ref: '#/components/responses/Refused'}
@@ -1442,7 +1456,7 @@ components:
       type: object
       required: [to]
       properties:
-        to: {type: string, enum: [earliest, latest, time, offset]}
+        to: {type: string, enum: [earliest, latest, time, offset, next], description: '`next` skips one record, and needs `topic` and `partition`'}
         timestamp: {type: [integer, 'null'], format: int64, description: 'The target for `time`, in milliseconds since the Unix epoch'}
         offset: {type: [integer, 'null'], format: int64, description: The target for `offset`}
         topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
@@ -1474,7 +1488,8 @@ components:
         name: {type: string}
         protocol: {type: string, description: kafka or rocketmq}
         state: {type: string, description: 'The protocol''s name for the state, such as Stable or Empty (Kafka), Online or Offline (RocketMQ)'}
-        lag: {type: integer, format: int64, description: The total lag over the partitions in which the group has an offset}
+        lag: {type: integer, format: int64, description: The total lag over the topics in which the group has an offset}
+        lagKnown: {type: boolean, description: 'False if `lag` is only a lower bound, because a partition is unavailable, or members read a topic in which the group has no offset'}
         stalled: {type: boolean, description: True if the group is stuck in some partition}
     Queue:
       type: object

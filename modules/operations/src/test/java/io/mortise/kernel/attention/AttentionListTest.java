@@ -63,6 +63,17 @@ final class AttentionListTest {
     }
 
     @Test
+    void aListThatWasNotUpdatedForAMinuteIsStale() {
+        updateAfter(0);
+        clock.advanceNanos(TimeUnit.SECONDS.toNanos(59));
+        assertThat(list.staleSeconds()).isEmpty();
+        clock.advanceNanos(TimeUnit.SECONDS.toNanos(2));
+        assertThat(list.staleSeconds()).hasValue(61);
+        updateAfter(0);
+        assertThat(list.staleSeconds()).isEmpty();
+    }
+
+    @Test
     void eachTenantHasItsOwnLimitAndAllShareThatOfTheSeries() {
         for (int i = 0; i < 20 * 150; i++) {
             add(AT_ONCE, "tenant-" + i % 20, "name-" + i);

@@ -32,6 +32,7 @@ class GroupMetricsTest {
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final Set<String> names = new HashSet<>();
     private int rounds;
+    private boolean loading;
 
     /** Groups with a position in a topic that is gone; one named "gone" is deleted when asked. */
     private final ConsumerGroups protocol =
@@ -39,7 +40,10 @@ class GroupMetricsTest {
                 @Override
                 public CompletionStage<Collection<String>> groupNames(TenantId tenant) {
                     rounds++;
-                    return completedFuture(List.copyOf(names));
+                    return loading
+                            ? CompletableFuture.failedFuture(
+                                    new RefusedException(Reason.NOT_READY, "loading"))
+                            : completedFuture(List.copyOf(names));
                 }
 
                 @Override
@@ -87,6 +91,21 @@ class GroupMetricsTest {
         names.clear();
         scheduler.advanceNanos(SECONDS.toNanos(5));
         assertThat(lags()).isEmpty();
+        running.close();
+    }
+
+    @Test
+    void totalsAreUnknownWhileTheGroupsCannotBeListed() {
+        loading = true;
+        GroupMetrics running = start();
+        scheduler.advanceNanos(SECONDS.toNanos(5));
+        assertThat(metrics.text())
+                .contains("mortise_consumer_groups NaN", "mortise_consumer_groups_lag_records NaN");
+
+        loading = false;
+        scheduler.advanceNanos(SECONDS.toNanos(5));
+        assertThat(metrics.text())
+                .contains("mortise_consumer_groups 0.0", "mortise_consumer_groups_lag_records 0.0");
         running.close();
     }
 

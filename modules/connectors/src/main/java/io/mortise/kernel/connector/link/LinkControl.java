@@ -264,7 +264,8 @@ public final class LinkControl implements LinkState, AutoCloseable {
         }
         boolean current =
                 running
-                        && status.lag().stream().allMatch(it -> it.lag() == 0)
+                        && status.lag().stream()
+                                .allMatch(it -> it.lag() == 0 && it.staleSeconds() == null)
                         && links.groups(link.name()).stream()
                                 .noneMatch(it -> it.state() == Links.GroupState.WAITING);
         return owner && !current ? "may be behind, and its topics cannot be linked again" : null;

@@ -46,8 +46,8 @@ import java.util.stream.Stream;
  * Such a group, or one with members, has moved here: its notes become "moved REMOTE-OFFSET", and no
  * task commits for it again until it is returned to the source.
  *
- * <p>Confined to the task's thread, except for {@link #states}, {@link #waiting} and {@link
- * #requestPass}.
+ * <p>Confined to the task's thread, except for {@link #states}, {@link #reading}, {@link #waiting}
+ * and {@link #requestPass}.
  */
 final class LinkGroups {
     /** The maximum number of offsets that one task follows, in all groups together. */
@@ -66,6 +66,7 @@ final class LinkGroups {
     private final TaskContext context;
     private final Links links;
     private final List<String> selected;
+    private final SourceReading reading;
     private final AtomicReference<CompletableFuture<Void>> request = new AtomicReference<>();
 
     /** The offsets that the last pass has committed, by the key of their note. */
@@ -81,11 +82,17 @@ final class LinkGroups {
         this.context = context;
         this.links = links;
         this.selected = selected;
+        this.reading = new SourceReading(context.plugin().clock());
         this.passNanos = context.plugin().clock().nanoTime() - PERIOD_NANOS;
     }
 
     Map<String, GroupState> states() {
         return states;
+    }
+
+    /** Returns the age of {@link #states}. */
+    SourceReading reading() {
+        return reading;
     }
 
     /** Returns, by topic, one group that lacks the source's offsets in it after the last pass. */
@@ -115,8 +122,10 @@ final class LinkGroups {
                     selected.isEmpty() ? Map.of() : task.groupOffsets();
             tasks.checkAuthor();
             new Pass(logs).run(remote);
+            reading.succeeded();
             done.complete(null);
         } catch (RetriableException e) {
+            reading.failed();
             warnings = List.of("the offsets of groups do not follow: " + e.getMessage());
         } finally {
             passNanos = context.plugin().clock().nanoTime();

@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector.link;
 
 import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
+import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.LinkTasks;
 import io.mortise.kernel.connector.TaskCounts;
 import io.mortise.kernel.connector.TaskGroup;
@@ -55,6 +56,7 @@ final class LinkWork implements LinkTasks.Copy {
     private final LinkGroups groups;
     private final Registration registration;
     private final Links links;
+    private final SourceReading ends;
     private final SourceTombstones tombstones = new SourceTombstones();
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
@@ -83,6 +85,7 @@ final class LinkWork implements LinkTasks.Copy {
                         followsDeletions,
                         this::isShare);
         this.links = links;
+        this.ends = new SourceReading(context.plugin().clock());
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
         this.batches =
@@ -100,7 +103,13 @@ final class LinkWork implements LinkTasks.Copy {
 
     @Override
     public List<PartitionLag> lag() {
-        return logs.values().stream().map(LinkedLog::lag).toList();
+        Long staleSeconds = knowsLag() ? null : ends.ageSeconds();
+        return logs.values().stream().map(it -> it.lag(staleSeconds)).toList();
+    }
+
+    @Override
+    public boolean knowsLag() {
+        return ends.isCurrent() && thread.state() == State.RUNNING;
     }
 
     @Override
@@ -160,6 +169,7 @@ final class LinkWork implements LinkTasks.Copy {
             }
         }
         logs = resumed;
+        ends.succeeded();
         topicWarnings = warnings;
         thread.call(
                 () -> {
@@ -315,6 +325,8 @@ final class LinkWork implements LinkTasks.Copy {
 
     @Override
     public void disconnect() {
+        ends.failed();
+        groups.reading().failed();
         if (promoted != null) {
             promoted.close();
         }

@@ -101,13 +101,14 @@ final class LinkedLog {
         remoteEnd = Math.max(remoteEnd, offset);
     }
 
-    PartitionLag lag() {
+    PartitionLag lag(@Nullable Long staleSeconds) {
         long position = partition.highWatermark();
         return new PartitionLag(
                 partition.topic().name(),
                 partition.index(),
                 position,
-                Math.max(0, remoteEnd - position));
+                Math.max(0, remoteEnd - position),
+                staleSeconds);
     }
 
     /** Appends records and gaps up to the offset {@code to}, and waits under backpressure. */

@@ -126,6 +126,15 @@ public final class Links implements LinkTasks {
                 .toList();
     }
 
+    /**
+     * Returns true if {@link #groups} is current, because all tasks have recently made a pass.
+     *
+     * @param taskCount the number of tasks that the link should have
+     */
+    public boolean knowsGroups(String link, int taskCount) {
+        return tasks(link).filter(it -> it.reading().isCurrent()).count() >= Math.max(1, taskCount);
+    }
+
     /** Returns a group that lacks the source's offsets in a topic, or null. */
     @Nullable String waitingGroup(String link, String topic) {
         return tasks(link)

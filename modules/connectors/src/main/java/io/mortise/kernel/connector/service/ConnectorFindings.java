@@ -61,7 +61,7 @@ record ConnectorFindings(ConnectorRuntime connectors, AuthorWatch authors) {
                 switch (status.state()) {
                     case FAILED -> FAILED;
                     case RETRYING, UNASSIGNED -> status.lastError().isEmpty() ? null : RETRYING;
-                    case RUNNING, PAUSED -> null;
+                    case STARTING, RUNNING, PAUSED -> null;
                 };
         return kind == null
                 ? Stream.empty()

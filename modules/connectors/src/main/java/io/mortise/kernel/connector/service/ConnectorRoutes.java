@@ -11,6 +11,7 @@ import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.audit.AuditLog;
 import io.mortise.kernel.config.Features;
+import io.mortise.kernel.connector.ConnectionTest;
 import io.mortise.kernel.connector.ConnectorAuthor;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
@@ -306,8 +307,16 @@ final class ConnectorRoutes {
 
     private Object tested(ConnectorDefinition definition) {
         try {
-            connectors.test(definition);
-            return Map.of("ok", true, "message", "");
+            ConnectionTest test = connectors.test(definition);
+            return Map.of(
+                    "ok",
+                    true,
+                    "message",
+                    "",
+                    "external",
+                    test.external(),
+                    "warnings",
+                    test.warnings());
         } catch (RefusedException refused) {
             return Map.of("ok", false, "message", refused.refusal().message());
         }
@@ -561,6 +570,9 @@ final class ConnectorRoutes {
         List<Links.GroupStatus> groups = links.links().groups(definition.name());
         if (!groups.isEmpty()) {
             row.put("groups", groups);
+        }
+        if (links.links().knowsGroups(definition.name(), status.tasks().size())) {
+            row.put("groupsKnown", true);
         }
         List<PromotedTopic> promoted = links.promotedIfLoaded(definition);
         if (!promoted.isEmpty()) {

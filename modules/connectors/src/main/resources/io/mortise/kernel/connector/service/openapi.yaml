@@ -602,7 +602,7 @@ components:
       type: object
       required: [state, attempts, lastError, written, rejected, lastRejected, lag]
       properties:
-        state: {type: string, x-extensible-enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
+        state: {type: string, x-extensible-enum: [UNASSIGNED, PAUSED, RUNNING, STARTING, RETRYING, FAILED]}
         attempts: {type: integer, description: The number of starts since the last success}
         lastError: {type: string, description: "The last error, or a warning while the connector runs. Empty if there is none"}
         written: {type: integer, format: int64}
@@ -614,6 +614,7 @@ components:
         lastRejected: {type: array, items: {type: string}}
         lag:
           type: array
+          description: 'Empty if the lag is unknown, as for a paused connector or a source other than a link'
           items:
             type: object
             required: [topic, partition, position, lag]
@@ -622,6 +623,7 @@ components:
               partition: {type: integer}
               position: {type: integer, format: int64}
               lag: {type: integer, format: int64}
+              staleSeconds: {type: integer, format: int64, description: "Absent if `lag` is current. Otherwise the lag is unknown, and `lag` counts up to the end that the link's source reported this long ago"}
     Connector:
       type: object
       required: [name, tenant, plugin, topics, settings, paused, status]
@@ -643,6 +645,7 @@ components:
               topic: {type: string}
               state: {type: string, enum: [PROMOTED, REVERSED, REVERTING, REVERTED]}
               lag: {type: integer, format: int64, description: The offsets that remain to be copied back}
+        groupsKnown: {type: boolean, description: "True if a link has read its source's groups within the last 20 s. If it is absent, `groups` has only the last known states"}
         groups:
           type: array
           description: The groups that a running link has found in its source
@@ -678,7 +681,14 @@ components:
         settings: {$ref: '#/components/schemas/Settings'}
         paused: {type: boolean}
       additionalProperties: false
-    ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: The reason if the test failed}}}
+    ConnectorTest:
+      type: object
+      required: [ok, message]
+      properties:
+        ok: {type: boolean}
+        message: {type: string, description: The reason if the test failed}
+        external: {type: boolean, description: 'After a passed test: false for a processor that has no external system, such as a query'}
+        warnings: {type: array, items: {type: string}, description: 'After a passed test: the missing topics and tables, for which the connector would wait'}
     SampleRecord:
       type: object
       properties:

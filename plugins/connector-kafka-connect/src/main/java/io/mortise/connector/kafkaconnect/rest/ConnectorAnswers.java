@@ -209,7 +209,7 @@ final class ConnectorAnswers {
         shown.put(
                 "state",
                 switch (state) {
-                    case "RETRYING" -> "RESTARTING";
+                    case "STARTING", "RETRYING" -> "RESTARTING";
                     case "PAUSED" -> stopped.contains(defined.name()) ? "STOPPED" : state;
                     default -> state;
                 });

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -313,6 +314,28 @@ final class LogHostTest {
         assertThat(find(log, -1)).isEqualTo("29 at 1902 of 0");
         advance(log, 2);
         assertThat(find(log, 0)).isEqualTo("2 at 1002 of 0");
+    }
+
+    @Test
+    void repeatedSearchesFindTheFirstOfUnorderedTimestamps() {
+        world.engine.extentBatches = 50;
+        PartitionLog log = world.open(0);
+        var random = new Random(1);
+        long[] times = new long[80];
+        for (int i = 0; i < times.length; i++) {
+            times[i] = 1_000 + 10 * i + random.nextInt(300);
+            world.append(log, Batches.at(times[i], "x".repeat(100_000)));
+            world.settle();
+        }
+        for (int search = 0; search < 200; search++) {
+            long wanted = 1_000 + random.nextInt(1_200);
+            int first =
+                    IntStream.range(0, times.length)
+                            .filter(i -> times[i] >= wanted)
+                            .findFirst()
+                            .orElse(-1);
+            assertThat(find(log, wanted)).startsWith(first + " at ");
+        }
     }
 
     @Test

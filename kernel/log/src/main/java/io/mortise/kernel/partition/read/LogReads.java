@@ -50,6 +50,7 @@ public final class LogReads {
     private final LogStateMachine log;
     private final PartitionContext context;
     private final ColdReads cold;
+    private volatile @Nullable TimeMarks timeMarks;
 
     public LogReads(LogStateMachine log, PartitionContext context) {
         this.log = log;
@@ -350,6 +351,17 @@ public final class LogReads {
 
     public void offsetOfMaxTimestamp(Executor executor, TimestampCallback callback) {
         search(executor, callback, TimestampSearch::greatest);
+    }
+
+    /** Returns the marks of the extent with this base offset, and forgets those of any other. */
+    TimeMarks timeMarks(long baseOffset) {
+        TimeMarks marks = timeMarks;
+        int epoch = log.leaderEpoch();
+        if (marks == null || !marks.isFor(epoch, baseOffset)) {
+            marks = new TimeMarks(epoch, baseOffset);
+            timeMarks = marks;
+        }
+        return marks;
     }
 
     private void search(Executor executor, TimestampCallback callback, Question question) {

@@ -75,7 +75,37 @@ final class TimestampSearch {
             }
             from = Math.max(from, extent.endOffset());
         }
-        scan(from, log.highWatermark(), (batches, at) -> lookInside(batches, at, wanted));
+        TimeMarks marks = reads.timeMarks(from);
+        TimeMarks.Mark start = marks.before(wanted);
+        scan(start.offset(), log.highWatermark(), new MarkingLook(marks, start, wanted));
+    }
+
+    /** Searches for a timestamp, and marks the batches that it has passed. */
+    private final class MarkingLook implements BatchLook {
+        private final TimeMarks marks;
+        private final long wanted;
+        private long maxTimestampMillis;
+        private long unmarkedBytes;
+
+        MarkingLook(TimeMarks marks, TimeMarks.Mark start, long wanted) {
+            this.marks = marks;
+            this.wanted = wanted;
+            this.maxTimestampMillis = start.maxTimestampMillis();
+        }
+
+        @Override
+        public boolean found(ByteBuffer batches, int at) throws IOException {
+            maxTimestampMillis =
+                    Math.max(maxTimestampMillis, BatchHeader.maxTimestamp(batches, at));
+            unmarkedBytes += BatchHeader.sizeInBytes(batches, at);
+            if (unmarkedBytes >= TimeMarks.INTERVAL_BYTES) {
+                unmarkedBytes = 0;
+                marks.add(
+                        new TimeMarks.Mark(
+                                BatchHeader.lastOffset(batches, at) + 1, maxTimestampMillis));
+            }
+            return lookInside(batches, at, wanted);
+        }
     }
 
     void greatest() throws IOException {

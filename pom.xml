@@ -207,9 +207,9 @@
         <bom-builder.version>1.3.4</bom-builder.version>
         <build-helper.version>3.9.1</build-helper.version>
         <exec-maven.version>3.8.1</exec-maven.version>
-        <cyclonedx.version>2.9.1</cyclonedx.version>
-        <jdeb.version>1.14</jdeb.version>
-        <jib.version>3.4.6</jib.version>
+        <cyclonedx.version>2.9.3</cyclonedx.version>
+        <jdeb.version>1.15</jdeb.version>
+        <jib.version>3.5.4</jib.version>
         <maven-antrun.version>3.2.0</maven-antrun.version>
         <maven-archetype.version>3.4.1</maven-archetype.version>
         <maven-assembly.version>3.8.0</maven-assembly.version>

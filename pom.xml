@@ -182,7 +182,7 @@
         <re2j.version>1.9</re2j.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
-        <jnats.version>2.26.4</jnats.version>
+        <jnats.version>2.27.0</jnats.version>
         <paho.version>1.2.5</paho.version>
         <pulsar.version>4.0.0</pulsar.version>
         <aws-sdk.version>2.61.10</aws-sdk.version>

@@ -151,6 +151,7 @@
         <log4j.version>2.25.5</log4j.version>
         <!-- The drivers that the catalogue installs; tests only. -->
         <mysql.version>9.6.0</mysql.version>
+        <!-- Version 4 requires TLS by default, so URLs without sslMode would stop connecting. -->
         <mariadb.version>3.5.11</mariadb.version>
         <!-- connector-debezium depends on this version's private fields and value converters. -->
         <debezium.version>3.5.0.Final</debezium.version>
@@ -167,6 +168,7 @@
         <osgi.annotation.version>8.1.0</osgi.annotation.version>
         <errorprone.version>2.54.0</errorprone.version>
         <nullaway.version>0.14.4</nullaway.version>
+        <!-- Version 2 lays out lambdas differently, and would reformat the whole tree. -->
         <google-java-format.version>1.37.0</google-java-format.version>
 
         <!-- Tests and benchmarks. -->

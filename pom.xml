@@ -134,8 +134,7 @@
         <postgresql.version>42.7.15</postgresql.version>
         <!-- What the PostgreSQL driver is built against. -->
         <checker-qual.version>3.55.1</checker-qual.version>
-        <!-- Debezium's MongoDB source does not start with 5.17. -->
-        <mongodb.version>5.14.0</mongodb.version>
+        <mongodb.version>5.17.0</mongodb.version>
         <jedis.version>8.0.2</jedis.version>
         <iceberg.version>1.12.0</iceberg.version>
         <!-- What iceberg-core is built against. -->
@@ -154,9 +153,9 @@
         <!-- Version 4 requires TLS by default, so URLs without sslMode would stop connecting. -->
         <mariadb.version>3.5.11</mariadb.version>
         <!-- connector-debezium depends on this version's private fields and value converters. -->
-        <debezium.version>3.5.0.Final</debezium.version>
-        <!-- Newer than Debezium's own, which cannot read tagged GTIDs. -->
-        <mysql-binlog.version>0.41.0</mysql-binlog.version>
+        <debezium.version>3.8.0.Final</debezium.version>
+        <!-- What Debezium is built against. -->
+        <mysql-binlog.version>0.42.1</mysql-binlog.version>
         <operator-sdk.version>5.5.0</operator-sdk.version>
         <!-- The major version that the Operator SDK is built against. -->
         <fabric8.version>7.9.0</fabric8.version>

@@ -3,6 +3,7 @@
 package io.mortise.connector.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -142,6 +143,41 @@ abstract class BinlogSourceKit extends SourceConnectorTck {
             try (SourceRun run = harness.task()) {
                 run.bring(records -> has(records, "c"));
             }
+        }
+    }
+
+    @Test
+    void tinyintIsPublishedWithSixteenBits() throws Exception {
+        execute("CREATE DATABASE tiny");
+        execute("CREATE TABLE tiny.item (id tinyint PRIMARY KEY)");
+        execute("INSERT INTO tiny.item VALUES (1)");
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("database.include.list", "tiny");
+        settings.put("schemas.enable", "true");
+        try (var harness = new SourceHarness(connector(), "tiny", settings);
+                SourceRun run = harness.task()) {
+            run.bring(records -> !ids(records).isEmpty());
+            assertThat(harness.records())
+                    .filteredOn(it -> it.topic().endsWith(".item"))
+                    .extracting(it -> new String(it.value(), UTF_8))
+                    .singleElement(STRING)
+                    .contains("\"type\":\"int16\"");
+        }
+    }
+
+    @Test
+    void snapshotModeNeverReadsExistingRowsFromTheLog() throws Exception {
+        execute("CREATE DATABASE logged");
+        execute("CREATE TABLE logged.item (id int PRIMARY KEY)");
+        execute("INSERT INTO logged.item VALUES (1)");
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("database.include.list", "logged");
+        settings.put("snapshot.mode", "never");
+        settings.put("unwrap", "false");
+        try (var harness = new SourceHarness(connector(), "logged", settings);
+                SourceRun run = harness.task()) {
+            run.bring(records -> has(records, "c"));
+            assertThat(has(harness.records(), "r")).isFalse();
         }
     }
 

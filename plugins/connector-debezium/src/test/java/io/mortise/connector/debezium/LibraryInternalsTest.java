@@ -36,7 +36,7 @@ class LibraryInternalsTest {
                     BinlogListeners, io.debezium.jdbc.JdbcConnection, connection(), Connection
                     CorrectingDdlParser, io.debezium.connector.binlog.BinlogDatabaseSchema, ddlParser, DdlParser
                     CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema, schemasByTableId, SchemasByTableId
-                    CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema$SchemasByTableId, values, ConcurrentMap
+                    CorrectingDdlParser, io.debezium.relational.RelationalDatabaseSchema$SchemasByTableId, storage, TableMappingStorage
                     MySqlTask, io.debezium.connector.mysql.MySqlConnectorTask, connection, BinlogConnectorConnection
                     MySqlTask, io.debezium.connector.mysql.MySqlConnectorConfig, gtidSourceFilter, Predicate
                     TaggedGtids, com.github.shyiko.mysql.binlog.event.Event, data, EventData

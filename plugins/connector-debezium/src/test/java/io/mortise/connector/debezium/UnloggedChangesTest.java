@@ -187,7 +187,6 @@ class UnloggedChangesTest {
         String name = "shop." + table;
         String partition = name + ": a partition was dropped, truncated or exchanged";
         String[] expected = {
-            name + "_collated: Debezium has not recognized its character set latin1",
             name + "_korean: Debezium cannot decode its character set euckr",
             name + ": column paid was added with a value",
             name + ": column a was renamed to b",
@@ -197,7 +196,9 @@ class UnloggedChangesTest {
         };
         awaitAlarms(expected);
         assertThat(pipelines.broker.status(table).path("lastError").asText())
-                .contains(name, "warnings.cleared=1", "2 more");
+                .contains(name, "warnings.cleared=1", "1 more");
+        assertThat(pipelines.broker.read(topic + "_collated", 1).getFirst().value())
+                .contains("Müller");
 
         // The restart reads the last statements again, because no record follows them.
         clear(table, expected.length);

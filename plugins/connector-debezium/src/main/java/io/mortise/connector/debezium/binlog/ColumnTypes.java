@@ -41,8 +41,13 @@ final class ColumnTypes {
                 words.contains("ZEROFILL")
                         ? " UNSIGNED ZEROFILL"
                         : words.contains("UNSIGNED") ? " UNSIGNED" : "";
-        if (INTEGERS.contains(column.jdbcType()) && !sign.isEmpty()) {
-            return typed(column, (name.equals("INTEGER") ? "INT" : name) + sign, column.jdbcType());
+        // A TINYINT is published with 16 bits, which the schemas of existing topics have. Earlier
+        // releases also need that type in the history, to read the unsigned values.
+        int jdbcType = column.jdbcType() == Types.TINYINT ? Types.SMALLINT : column.jdbcType();
+        if (INTEGERS.contains(jdbcType)) {
+            String unsigned = (name.equals("INTEGER") ? "INT" : name) + sign;
+            Column named = sign.isEmpty() ? column : typed(column, unsigned, jdbcType);
+            return named.jdbcType() == jdbcType ? named : named.edit().jdbcType(jdbcType).create();
         }
         return switch (name) {
             case "REAL" -> typed(column, "DOUBLE" + sign, Types.DOUBLE);

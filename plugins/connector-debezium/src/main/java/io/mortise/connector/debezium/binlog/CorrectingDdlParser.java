@@ -8,6 +8,7 @@ import io.debezium.relational.HistorizedRelationalDatabaseSchema;
 import io.debezium.relational.SystemVariables;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
+import io.debezium.relational.TableMappingStorage;
 import io.debezium.relational.Tables;
 import io.debezium.relational.ddl.DdlChanges;
 import io.debezium.relational.ddl.DdlParser;
@@ -24,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ final class CorrectingDdlParser implements DdlParser {
     private final JournalSchemaHistory history;
 
     /** The converters of the captured tables, by {@link TableId}. */
-    private final Map<?, ?> converters;
+    private final TableMappingStorage<?> converters;
 
     private String database = "";
 
@@ -59,8 +59,8 @@ final class CorrectingDdlParser implements DdlParser {
         this.reader = reader;
         parser = (DdlParser) Objects.requireNonNull(Fields.read(schema, "ddlParser"));
         converters =
-                (Map<?, ?>)
-                        Objects.requireNonNull(Fields.read(schema, "schemasByTableId", "values"));
+                (TableMappingStorage<?>)
+                        Objects.requireNonNull(Fields.read(schema, "schemasByTableId", "storage"));
         history = (JournalSchemaHistory) schema.getSchemaHistory();
     }
 

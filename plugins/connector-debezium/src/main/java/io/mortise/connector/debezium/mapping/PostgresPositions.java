@@ -10,9 +10,10 @@ import java.util.Map;
 
 /**
  * Tracks positions among the rows that one COPY writes together. These rows share one log sequence
- * number (LSN), and Debezium resumes after all of them, regardless of which it emitted last. A
- * position therefore consists of Debezium's offset before such rows, their LSN, and the number of
- * them that were emitted.
+ * number (LSN). A position consists of Debezium's offset before such rows, their LSN, and the
+ * number of them that were emitted. Debezium's own count is not enough: the offsets of release
+ * 0.9.0 and earlier lack it, and a node of such a release resumes after all rows with the LSN of
+ * the offset.
  */
 public final class PostgresPositions {
     private static final String LSN = "lsn";

@@ -23,7 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** The connectors' settings: Debezium's under their original names, and this plugin's own. */
 public final class SourceSettings {
@@ -45,6 +45,8 @@ public final class SourceSettings {
     private static final String UNCONVERTIBLE = "event.converting.failure.handling.mode";
     private static final String PREFIX = "topic.prefix";
     private static final String MYSQL_TLS = "database.ssl.mode";
+    private static final String SNAPSHOT_MODE = "snapshot.mode";
+    private static final String NEVER = "never";
     private static final String MONGODB_CAPTURE = "capture.mode";
 
     /**
@@ -75,21 +77,6 @@ public final class SourceSettings {
                     "max.queue.size.in.bytes",
                     "67108864");
 
-    /**
-     * Debezium's settings that are not offered, because the broker handles them or they do not
-     * apply.
-     */
-    private static final Set<String> LEFT_OUT =
-            Set.of(
-                    "errors.max.retries",
-                    "retriable.restart.connector.wait.ms",
-                    "flush.lsn.source",
-                    "schema.history.internal",
-                    "sourceinfo.struct.maker",
-                    "transaction.metadata.factory",
-                    "custom.sanitize.pattern",
-                    "connection.validation.timeout.ms");
-
     private SourceSettings() {}
 
     private static Field.Set fields(Database database) {
@@ -97,15 +84,7 @@ public final class SourceSettings {
             case POSTGRESQL -> PostgresConnectorConfig.ALL_FIELDS;
             // MySQL's fields cannot be loaded without its driver; only two differ from MariaDB's.
             case MYSQL, MARIADB -> MariaDbConnectorConfig.ALL_FIELDS;
-            // Debezium reads these settings, but does not list them.
-            case MONGODB ->
-                    MongoDbConnectorConfig.ALL_FIELDS.with(
-                            MongoDbConnectorConfig.SSL_TRUSTSTORE,
-                            MongoDbConnectorConfig.SSL_TRUSTSTORE_PASSWORD,
-                            MongoDbConnectorConfig.SSL_TRUSTSTORE_TYPE,
-                            MongoDbConnectorConfig.SSL_KEYSTORE,
-                            MongoDbConnectorConfig.SSL_KEYSTORE_PASSWORD,
-                            MongoDbConnectorConfig.SSL_KEYSTORE_TYPE);
+            case MONGODB -> MongoDbConnectorConfig.ALL_FIELDS;
         };
     }
 
@@ -138,10 +117,8 @@ public final class SourceSettings {
         for (Field field : fields) {
             String name = field.name();
             if (!name.equals(PREFIX)
-                    && !LEFT_OUT.contains(name)
-                    && !name.startsWith("internal.")
-                    && !name.startsWith("openlineage.")
-                    && !name.contains("(")) {
+                    && !name.equals(UNCONVERTIBLE)
+                    && OfferedFields.contains(database, name)) {
                 settings.add(setting(database, field));
             }
         }
@@ -200,6 +177,14 @@ public final class SourceSettings {
                     };
         } else if (name.equals("plugin.name")) {
             choices = new String[] {"pgoutput"};
+        } else if (name.equals("time.precision.mode")) {
+            // The plugin's converters of columns do not write Debezium's structured times.
+            choices =
+                    Stream.of(choices)
+                            .filter(it -> !it.equals("structured"))
+                            .toArray(String[]::new);
+        } else if (name.equals(SNAPSHOT_MODE) && database.needsSchemaHistory()) {
+            choices = Stream.concat(Stream.of(choices), Stream.of(NEVER)).toArray(String[]::new);
         }
         if (choices.length > 0) {
             setting = setting.oneOf(choices);
@@ -222,7 +207,7 @@ public final class SourceSettings {
                     "Connection";
             case FILTERS -> "Filters";
             case CONNECTOR_SNAPSHOT -> "Snapshot";
-            case CONNECTOR, ADVANCED_HEARTBEAT, CONNECTOR_ADVANCED, ADVANCED -> "Advanced";
+            case CONNECTOR, ADVANCED_HEARTBEAT, CONNECTOR_ADVANCED, ADVANCED, GENERIC -> "Advanced";
         };
     }
 
@@ -299,11 +284,25 @@ public final class SourceSettings {
             // A fetch size selects the binary protocol, in which Debezium misreads times. Without
             // one, the driver streams the rows one by one, which stays within any fetch size.
             all.remove("snapshot.fetch.size");
+            // The default grammar misreads NATIONAL CHAR BINARY as bytes, and stored histories were
+            // written with this one.
+            all.put("ddl.parser.type", "legacy");
         }
         if (database.needsSchemaHistory()) {
             all.put("schema.history.internal", JournalSchemaHistory.class.getName());
+            if (NEVER.equalsIgnoreCase(all.get(SNAPSHOT_MODE))) {
+                streamWithoutSnapshot(all);
+            }
         }
         return all;
+    }
+
+    /** Expresses the snapshot mode {@code never}, which Debezium no longer has by that name. */
+    private static void streamWithoutSnapshot(Map<String, String> all) {
+        String prefix = SNAPSHOT_MODE + ".configuration.based.";
+        all.keySet().removeIf(name -> name.startsWith(prefix)); // Their default is false.
+        all.put(SNAPSHOT_MODE, "configuration_based");
+        all.put(prefix + "start.stream", "true");
     }
 
     /**
@@ -311,7 +310,7 @@ public final class SourceSettings {
      * a crash.
      */
     public static boolean copiesNothing(Settings settings) {
-        String mode = settings.text("snapshot.mode").toLowerCase(Locale.ROOT);
+        String mode = settings.text(SNAPSHOT_MODE).toLowerCase(Locale.ROOT);
         return mode.equals("no_data");
     }
 }

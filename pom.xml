@@ -110,7 +110,7 @@
         <!-- The version that micrometer-registry-prometheus depends on. -->
         <prometheus-formats.version>1.10.0</prometheus-formats.version>
         <picocli.version>4.7.7</picocli.version>
-        <kafka.version>4.3.2</kafka.version>
+        <kafka.version>4.4.0</kafka.version>
         <yammer-metrics.version>2.2.0</yammer-metrics.version>
         <rocketmq.version>5.5.1</rocketmq.version>
         <rocketmq-grpc-client.version>5.2.2</rocketmq-grpc-client.version>
@@ -178,8 +178,6 @@
         <!-- Old clients, for the compatibility tests. -->
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
         <kafka-clients-oldest.version>2.8.2</kafka-clients-oldest.version>
-        <!-- The newest release of these examples. -->
-        <kafka-streams-examples.version>4.3.1</kafka-streams-examples.version>
         <re2j.version>1.9</re2j.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
@@ -837,7 +835,7 @@
                 <!-- As it is above. -->
                 <groupId>org.apache.maven</groupId>
                 <artifactId>maven-artifact</artifactId>
-                <version>3.9.15</version>
+                <version>3.9.16</version>
             </dependency>
             <dependency>
                 <groupId>com.yammer.metrics</groupId>
@@ -917,7 +915,7 @@
             <dependency>
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-streams-examples</artifactId>
-                <version>${kafka-streams-examples.version}</version>
+                <version>${kafka.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.google.re2j</groupId>

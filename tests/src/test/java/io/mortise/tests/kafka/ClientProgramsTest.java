@@ -76,7 +76,7 @@ class ClientProgramsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4.3, consumer", "3.9, classic", "2.8, classic"})
+    @CsvSource({"4.4, consumer", "3.9, classic", "2.8, classic"})
     void kafkasJavaClient(String version, String protocol) throws Exception {
         int major = Integer.parseInt(version.substring(0, 1));
         Path jar = major == 4 ? placeOf(Admin.class) : OldKafkaClient.jar(major);

@@ -4,7 +4,7 @@ package io.mortise.tests.kafka;
 
 import io.mortise.connector.testing.ApacheKafka;
 
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -21,6 +21,9 @@ import java.util.List;
  * Log4j, so it runs in a class loader of its own.
  */
 final class ConfigsScript implements AdminTool.Main, AutoCloseable {
+    /** The name of {@link Exit} in the release that {@link ApacheKafka} downloads. */
+    private static final String EXIT = "org.apache.kafka.common.utils.Exit";
+
     private final URLClassLoader loader;
 
     ConfigsScript() throws Exception {
@@ -35,7 +38,7 @@ final class ConfigsScript implements AdminTool.Main, AutoCloseable {
     }
 
     private void exitAsOurToolsDo() throws ReflectiveOperationException {
-        Class<?> procedure = loader.loadClass(Exit.Procedure.class.getName());
+        Class<?> procedure = loader.loadClass(EXIT + "$Procedure");
         Object ours =
                 Proxy.newProxyInstance(
                         loader,
@@ -44,9 +47,7 @@ final class ConfigsScript implements AdminTool.Main, AutoCloseable {
                             Exit.exit((int) arguments[0]);
                             return null;
                         });
-        loader.loadClass(Exit.class.getName())
-                .getMethod("setExitProcedure", procedure)
-                .invoke(null, ours);
+        loader.loadClass(EXIT).getMethod("setExitProcedure", procedure).invoke(null, ours);
     }
 
     @Override

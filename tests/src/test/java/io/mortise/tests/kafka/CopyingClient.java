@@ -10,13 +10,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 
 /**
  * What {@link ClientProgramsTest} asks of every client, with Kafka's Java client. It calls only
@@ -28,9 +30,9 @@ public final class CopyingClient {
     private CopyingClient() {}
 
     /** Arguments: the name that topics and groups begin with, the groups' protocol. */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws IOException {
         String name = arguments[0];
-        System.out.println("version " + AppInfoParser.getVersion());
+        System.out.println("version " + clientVersion());
         try (var plain = producer("enable.idempotence", "true")) {
             for (int i = 0; i < COUNT; i++) {
                 plain.send(new ProducerRecord<>(name + "-in", "k" + i, Integer.toString(i)));
@@ -114,5 +116,15 @@ public final class CopyingClient {
                         "isolation.level",
                         "read_committed");
         return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    }
+
+    /** Reads the version from the jar, because Kafka's class for it differs between releases. */
+    private static String clientVersion() throws IOException {
+        try (InputStream in =
+                ProducerRecord.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+            var properties = new Properties();
+            properties.load(in);
+            return properties.getProperty("version");
+        }
     }
 }

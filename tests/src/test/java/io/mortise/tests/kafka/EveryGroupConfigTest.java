@@ -137,6 +137,25 @@ class EveryGroupConfigTest {
         return walk.tests("any");
     }
 
+    @Test
+    void configsWithoutAnEffectOnStreamsGroupsAreRefused() {
+        Map.of(
+                        "streams.acceptable.recovery.lag",
+                        "10",
+                        "streams.assignor.name",
+                        "sticky",
+                        "streams.num.warmup.replicas",
+                        "1",
+                        "streams.rack.aware.assignment.tags",
+                        "zone",
+                        "streams.task.offset.interval.ms",
+                        "60000")
+                .forEach(
+                        (config, value) ->
+                                assertThatThrownBy(() -> walk.set("refused", config, value))
+                                        .hasMessageContaining(config + " is not supported"));
+    }
+
     private void addMembership(String type) {
         String heartbeat = type + ".heartbeat.interval.ms";
         effect(
@@ -277,7 +296,7 @@ class EveryGroupConfigTest {
                                             "bounded",
                                             bound.getKey(),
                                             Integer.toString(bound.getValue() + 1)))
-                    .hasMessageContaining("must be less than or equal to group.");
+                    .hasMessageContainingAll(bound.getKey() + " must be", " " + bound.getValue());
         }
     }
 

@@ -4,6 +4,8 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.protocol.kafka.session.Api;
+
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
@@ -93,7 +95,7 @@ record Heartbeats(int port, String topic) {
 
     private ApiMessage call(ApiMessage request) throws IOException {
         ApiKeys api = ApiKeys.forId(request.apiKey());
-        short version = api.latestVersion(false);
+        short version = Api.valueOf(api.name()).maxVersion();
         var header = new RequestHeader(api, version, "silent", 1);
         byte[] frame =
                 Utils.toArray(

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.protocol.kafka.session.Api;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
@@ -36,6 +37,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
@@ -492,8 +494,12 @@ class ShareSessionsTest {
             return receive(response);
         }
 
+        private static short version(ApiMessage message) {
+            return Api.valueOf(ApiKeys.forId(message.apiKey()).name()).maxVersion();
+        }
+
         void send(ApiMessage request) throws IOException {
-            short version = request.highestSupportedVersion();
+            short version = version(request);
             var header =
                     new RequestHeaderData()
                             .setRequestApiKey(request.apiKey())
@@ -506,7 +512,7 @@ class ShareSessionsTest {
         }
 
         <R extends ApiMessage> R receive(R response) throws IOException {
-            short version = response.highestSupportedVersion();
+            short version = version(response);
             var in = new DataInputStream(socket.getInputStream());
             var answer = ByteBuffer.wrap(in.readNBytes(in.readInt()));
             response.read(new ByteBufferAccessor(answer.position(5)), version); // behind the header

@@ -54,6 +54,13 @@ import java.util.stream.IntStream;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TopicConfigsTest {
+    /** The configs that Kafka 4.4 added, which Mortise does not have. */
+    private static final List<String> UNSUPPORTED =
+            List.of(
+                    "errors.deadletterqueue.group.enable",
+                    "remote.copy.lag.bytes",
+                    "remote.copy.lag.ms");
+
     /** Values beside Kafka's own defaults. */
     private static final Map<String, String> SAMPLES =
             Map.of(
@@ -108,15 +115,19 @@ class TopicConfigsTest {
 
     @Test
     void everyConfigOfApacheKafkaIsTakenShownAndReset() throws Exception {
+        List<String> keys =
+                LogConfig.nonInternalConfigNames().stream()
+                        .filter(key -> !UNSUPPORTED.contains(key))
+                        .toList();
         Map<String, String> asked = new HashMap<>();
-        for (String key : LogConfig.nonInternalConfigNames()) {
+        for (String key : keys) {
             ConfigKey known = LogConfig.configKeys().get(key);
             String standard = ConfigDef.convertToString(known.defaultValue, known.type);
             asked.put(key, SAMPLES.getOrDefault(key, standard));
         }
         create("everything", asked);
         Config shown = topic("everything");
-        for (String key : LogConfig.nonInternalConfigNames()) {
+        for (String key : keys) {
             assertThat(shown.get(key)).as(key).isNotNull();
             assertThat(shown.get(key).documentation()).as(key).isNotEmpty();
         }
@@ -124,6 +135,16 @@ class TopicConfigsTest {
         assertThat(shown.get("flush.ms").documentation()).startsWith("No effect here: ");
         alter("everything", OpType.DELETE, "min.insync.replicas", null, false);
         assertThat(topic("everything").get("min.insync.replicas").value()).isEqualTo("1");
+    }
+
+    @Test
+    void unsupportedConfigsAreRefused() {
+        for (String key : UNSUPPORTED) {
+            String value = String.valueOf(LogConfig.configKeys().get(key).defaultValue);
+            assertThatThrownBy(() -> create("unsupported", Map.of(key, value)))
+                    .hasCauseInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContaining(key);
+        }
     }
 
     @Test

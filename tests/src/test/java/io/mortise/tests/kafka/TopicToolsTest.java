@@ -127,7 +127,7 @@ class TopicToolsTest {
                         configs.refused(
                                 "--alter --group billing --add-config"
                                         + " consumer.session.timeout.ms=6000"))
-                .contains("group.consumer.min.session.timeout.ms");
+                .contains("consumer.session.timeout.ms must be in the range 45000 to 60000");
 
         configs.run("--alter --group billing --delete-config consumer.session.timeout.ms");
         assertThat(configs.run("--describe --entity-type groups")).doesNotContain("billing");

@@ -156,12 +156,12 @@ final class RestApiTest {
 
     @Test
     void listsPluginsAndValidates() throws Exception {
-        assertThat(ask(200, "GET", "/", "").path("version").asText()).isEqualTo("4.3.2");
+        assertThat(ask(200, "GET", "/", "").path("version").asText()).isEqualTo("4.4.0");
         JsonNode plugins = ask(200, "GET", "/connector-plugins", "");
         assertThat(plugins.findValuesAsText("class"))
                 .contains("org.apache.kafka.connect.file.FileStreamSinkConnector");
         assertThat(plugins.findValuesAsText("type")).contains("sink", "source");
-        assertThat(plugins.findValuesAsText("version")).contains("4.3.2");
+        assertThat(plugins.findValuesAsText("version")).contains("4.4.0");
         JsonNode valid =
                 ask(
                         200,

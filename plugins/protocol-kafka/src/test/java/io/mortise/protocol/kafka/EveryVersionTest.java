@@ -109,12 +109,11 @@ class EveryVersionTest {
 
     static Stream<String> versions() {
         return Stream.of(Api.values())
-                .map(api -> ApiKeys.forId(api.key()))
                 .flatMap(
                         api ->
                                 Stream.iterate(
-                                                (int) api.oldestVersion(),
-                                                version -> version <= api.latestVersion(false),
+                                                (int) api.minVersion(),
+                                                version -> version <= api.maxVersion(),
                                                 version -> version + 1)
                                         .map(version -> api.name() + " " + version));
     }

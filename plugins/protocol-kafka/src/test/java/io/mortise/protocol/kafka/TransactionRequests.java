@@ -81,6 +81,8 @@ final class TransactionRequests {
                 new DescribeProducersRequestData.TopicRequest()
                         .setName("t")
                         .setPartitionIndexes(FIRST);
-        return new DescribeProducersRequestData().setTopics(List.of(topic));
+        var request = new DescribeProducersRequestData();
+        request.topics().add(topic);
+        return request;
     }
 }

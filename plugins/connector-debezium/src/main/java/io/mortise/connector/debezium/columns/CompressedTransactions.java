@@ -10,7 +10,7 @@ import com.github.shyiko.mysql.binlog.event.deserialization.TransactionPayloadEv
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 import java.io.IOException;
 import java.io.InputStream;

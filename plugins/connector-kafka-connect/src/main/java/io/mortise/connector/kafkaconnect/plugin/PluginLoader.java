@@ -46,13 +46,25 @@ final class PluginLoader extends DriverClassLoader {
                     found = own ? null : ownOrNull(name);
                 }
                 if (found == null) {
-                    throw new ClassNotFoundException(name);
+                    found = movedUtility(name);
                 }
             }
             if (resolve) {
                 resolveClass(found);
             }
             return found;
+        }
+    }
+
+    private Class<?> movedUtility(String name) throws ClassNotFoundException {
+        try {
+            byte[] code = MovedUtilities.classFile(name, host);
+            if (code == null) {
+                throw new ClassNotFoundException(name);
+            }
+            return defineClass(name, code, 0, code.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
         }
     }
 

@@ -4,7 +4,7 @@ package io.mortise.connector.kafkaconnect.rest;
 
 import io.mortise.connector.kafkaconnect.rest.BrokerRequests.RefusedRequest;
 
-import org.apache.kafka.common.utils.AppInfoParser;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 import java.util.LinkedHashMap;
 import java.util.List;

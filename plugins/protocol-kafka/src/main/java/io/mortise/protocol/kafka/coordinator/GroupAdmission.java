@@ -110,7 +110,8 @@ final class GroupAdmission {
                         service.consumerGroupDescribe(client, id),
                         (found, groups) -> found || isFound(groups.getFirst().errorCode()))
                 .thenCombine(
-                        service.streamsGroupDescribe(client, id),
+                        service.streamsGroupDescribe(
+                                client, id, /* includeTopologyDescription= */ false),
                         (found, groups) -> found || isFound(groups.getFirst().errorCode()));
     }
 

@@ -14,6 +14,7 @@ import io.mortise.spi.runtime.Scheduler;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +58,22 @@ public final class GroupConfigs implements AutoCloseable {
                     "With read_committed, a share group gets the records of a transaction when it"
                             + " commits. With read_uncommitted, it gets them at once, even if it"
                             + " aborts.");
+
+    /**
+     * Kafka's configs that are neither listed nor accepted, because they would have no effect. The
+     * coordinator offloads no assignments, and its only assignor for streams groups ignores racks
+     * and assigns no warm-up tasks.
+     */
+    private static final Set<String> UNSUPPORTED =
+            Set.of(
+                    GroupConfig.CONSUMER_ASSIGNOR_OFFLOAD_ENABLE_CONFIG,
+                    GroupConfig.SHARE_ASSIGNOR_OFFLOAD_ENABLE_CONFIG,
+                    GroupConfig.STREAMS_ASSIGNOR_OFFLOAD_ENABLE_CONFIG,
+                    GroupConfig.STREAMS_ACCEPTABLE_RECOVERY_LAG_CONFIG,
+                    GroupConfig.STREAMS_ASSIGNOR_NAME_CONFIG,
+                    GroupConfig.STREAMS_NUM_WARMUP_REPLICAS_CONFIG,
+                    GroupConfig.STREAMS_RACK_AWARE_ASSIGNMENT_TAGS_CONFIG,
+                    GroupConfig.STREAMS_TASK_OFFSET_INTERVAL_MS_CONFIG);
 
     private final Definitions definitions;
     private final Scheduler scheduler;
@@ -211,6 +229,11 @@ public final class GroupConfigs implements AutoCloseable {
      * line break.
      */
     private Map<String, String> normalised(Map<String, String> configs) {
+        for (String name : configs.keySet()) {
+            if (UNSUPPORTED.contains(name)) {
+                throw new InvalidConfigurationException(name + " is not supported");
+            }
+        }
         AbstractConfig broker = Groups.config(settings);
         GroupConfig.validate(
                 forCoordinator(configs),
@@ -223,11 +246,18 @@ public final class GroupConfigs implements AutoCloseable {
     }
 
     private static ConfigDef definition() {
-        return DeadLetterTopic.define(GroupConfig.CONFIG_DEF);
+        var supported = new ConfigDef();
+        GroupConfig.CONFIG_DEF.configKeys().values().stream()
+                .filter(
+                        key ->
+                                !UNSUPPORTED.contains(key.name)
+                                        && !DeadLetterTopic.isConfig(key.name))
+                .forEach(supported::define);
+        return DeadLetterTopic.define(supported);
     }
 
     /**
-     * Returns the configs that Kafka's coordinator knows, with this broker's default isolation
+     * Returns the configs that Kafka's coordinator applies, with this broker's default isolation
      * level.
      */
     static Map<String, String> forCoordinator(Map<String, String> configs) {

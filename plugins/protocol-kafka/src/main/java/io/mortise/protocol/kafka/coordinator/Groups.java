@@ -42,9 +42,9 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
@@ -98,9 +98,7 @@ public final class Groups implements LeadershipListener, AutoCloseable {
         AbstractConfig config = config(settings);
         GroupCoordinatorConfig groupConfig = new GroupCoordinatorConfig(config);
         ShareGroupConfig shareConfig = new ShareGroupConfig(config);
-        var groupConfigs =
-                new GroupConfigManager(
-                        groupConfig.extractGroupConfigMap(shareConfig), groupConfig, shareConfig);
+        var groupConfigs = new GroupConfigManager(groupConfig, shareConfig);
         var shareState =
                 new QueuePersister(
                         queues,

@@ -11,29 +11,24 @@ import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
+import java.util.Optional;
+
 /** Resolves the configs of share groups, falling back to the broker's defaults. Thread-safe. */
 record ShareConfigs(GroupConfigManager groups, ShareGroupConfig broker, DeadLetters deadLetters) {
     ShareSettings settings(String group) {
-        return groups.groupConfig(group)
-                .map(
-                        own ->
-                                new ShareSettings(
-                                        own.shareRecordLockDurationMs(),
-                                        own.shareDeliveryCountLimit(),
-                                        own.sharePartitionMaxRecordLocks(),
-                                        own.shareRenewAcknowledgeEnable(),
-                                        own.shareIsolationLevel()
-                                                == IsolationLevel.READ_UNCOMMITTED,
-                                        deadLetters.topic(group)))
-                .orElseGet(
-                        () ->
-                                new ShareSettings(
-                                        broker.shareGroupRecordLockDurationMs(),
-                                        broker.shareGroupDeliveryCountLimit(),
-                                        broker.shareGroupPartitionMaxRecordLocks(),
-                                        GroupConfig.SHARE_RENEW_ACKNOWLEDGE_ENABLE_DEFAULT,
-                                        false,
-                                        null));
+        Optional<GroupConfig> own = groups.groupConfig(group);
+        return new ShareSettings(
+                own.flatMap(GroupConfig::shareRecordLockDurationMs)
+                        .orElseGet(broker::shareGroupRecordLockDurationMs),
+                own.flatMap(GroupConfig::shareDeliveryCountLimit)
+                        .orElseGet(broker::shareGroupDeliveryCountLimit),
+                own.flatMap(GroupConfig::sharePartitionMaxRecordLocks)
+                        .orElseGet(broker::shareGroupPartitionMaxRecordLocks),
+                own.flatMap(GroupConfig::shareRenewAcknowledgeEnable)
+                        .orElse(GroupConfig.SHARE_RENEW_ACKNOWLEDGE_ENABLE_DEFAULT),
+                own.flatMap(GroupConfig::shareIsolationLevel).orElse(IsolationLevel.READ_COMMITTED)
+                        == IsolationLevel.READ_UNCOMMITTED,
+                own.isPresent() ? deadLetters.topic(group) : null);
     }
 
     /**
@@ -42,7 +37,7 @@ record ShareConfigs(GroupConfigManager groups, ShareGroupConfig broker, DeadLett
      */
     ShareGroupAutoOffsetResetStrategy start(String group) {
         return groups.groupConfig(group)
-                .map(GroupConfig::shareAutoOffsetReset)
+                .flatMap(GroupConfig::shareAutoOffsetReset)
                 .orElseGet(GroupConfig::defaultShareAutoOffsetReset);
     }
 }

@@ -45,6 +45,7 @@ public final class StreamsGroups {
     /** Describes the members, topology and tasks of groups. */
     public CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> describe(
             GroupClient client, List<String> groupIds) {
-        return service.streamsGroupDescribe(client, groupIds);
+        return service.streamsGroupDescribe(
+                client, groupIds, /* includeTopologyDescription= */ false);
     }
 }

@@ -12,6 +12,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
@@ -47,7 +48,7 @@ final class TxnOffsetCommitHandler extends GroupHandler<TxnOffsetCommitRequestDa
             request.respond(failed(request, Errors.GROUP_AUTHORIZATION_FAILED));
             return;
         }
-        var answer = new TxnOffsetCommitResponse.Builder();
+        var answer = TxnOffsetCommitResponse.newBuilder(/* useTopicIds= */ false);
         List<TxnOffsetCommitRequestTopic> known =
                 asked.topics().stream()
                         .map(it -> known(request, it, answer))
@@ -81,6 +82,7 @@ final class TxnOffsetCommitHandler extends GroupHandler<TxnOffsetCommitRequestDa
                 known.partitions().add(partition);
             } else {
                 answer.addPartition(
+                        Uuid.ZERO_UUID,
                         asked.name(),
                         index,
                         allowed

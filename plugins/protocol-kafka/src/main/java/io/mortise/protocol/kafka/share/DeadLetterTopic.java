@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The dead-letter configs of a share group. They have the names of KIP-1191, which the embedded
- * coordinator of Kafka 4.3 does not know.
+ * The dead-letter configs of a share group. They have the names of KIP-1191, but this plugin
+ * validates and applies them, so they are not passed to Kafka's coordinator.
  *
  * @param copiesRecords whether a dead letter includes the key, value and headers of its record
  */
@@ -49,6 +49,11 @@ public record DeadLetterTopic(String name, boolean copiesRecords) {
         }
     }
 
+    /** Returns true for the name of a dead-letter config. */
+    public static boolean isConfig(String name) {
+        return name.equals(NAME_CONFIG) || name.equals(COPY_CONFIG);
+    }
+
     /** Returns true if setting a config names a dead-letter topic or has records copied to it. */
     public static boolean enables(String config, @Nullable String value) {
         String text = value == null ? "" : value.trim();
@@ -68,8 +73,7 @@ public record DeadLetterTopic(String name, boolean copiesRecords) {
     /** Returns a group's configs without the dead-letter configs. */
     public static Map<String, String> otherConfigs(Map<String, String> configs) {
         Map<String, String> others = new HashMap<>(configs);
-        others.remove(NAME_CONFIG);
-        others.remove(COPY_CONFIG);
+        others.keySet().removeIf(DeadLetterTopic::isConfig);
         return others;
     }
 }

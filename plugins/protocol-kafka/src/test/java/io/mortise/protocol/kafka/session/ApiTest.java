@@ -8,15 +8,27 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.Set;
+
 /** Our table of APIs says what Kafka's says. */
 class ApiTest {
+    /** The APIs whose newest version in Kafka's library is not implemented. */
+    private static final Set<Api> ONE_VERSION_BEHIND =
+            Set.of(
+                    Api.API_VERSIONS,
+                    Api.DELETE_GROUPS,
+                    Api.STREAMS_GROUP_DESCRIBE,
+                    Api.STREAMS_GROUP_HEARTBEAT,
+                    Api.TXN_OFFSET_COMMIT);
+
     @ParameterizedTest
     @EnumSource(Api.class)
     void isAsInKafka(Api api) {
         ApiKeys kafka = ApiKeys.valueOf(api.name());
         assertThat(api.key()).isEqualTo(kafka.id);
         assertThat(api.minVersion()).isEqualTo(kafka.oldestVersion());
-        assertThat(api.maxVersion()).isEqualTo(kafka.latestVersion(false));
+        assertThat(kafka.latestVersion(false) - api.maxVersion())
+                .isEqualTo(ONE_VERSION_BEHIND.contains(api) ? 1 : 0);
         assertThat(api.newRequest().apiKey()).isEqualTo(kafka.id);
         for (short version = api.minVersion(); version <= api.maxVersion(); version++) {
             assertThat(api.requestHeaderVersion(version))

@@ -149,7 +149,7 @@
         <!-- What OpenSearch is built against; tests only. -->
         <log4j.version>2.25.5</log4j.version>
         <!-- The drivers that the catalogue installs; tests only. -->
-        <mysql.version>9.6.0</mysql.version>
+        <mysql.version>26.10.0</mysql.version>
         <!-- Version 4 requires TLS by default, so URLs without sslMode would stop connecting. -->
         <mariadb.version>3.5.11</mariadb.version>
         <!-- connector-debezium depends on this version's private fields and value converters. -->

@@ -183,7 +183,7 @@
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
         <jnats.version>2.27.0</jnats.version>
         <paho.version>1.2.5</paho.version>
-        <pulsar.version>4.0.0</pulsar.version>
+        <pulsar.version>5.0.2</pulsar.version>
         <aws-sdk.version>2.61.10</aws-sdk.version>
         <hivemq-client.version>1.4.2</hivemq-client.version>
         <protonj2.version>1.5.0</protonj2.version>

@@ -3,12 +3,12 @@
 package io.mortise.connector.pulsar;
 
 import org.apache.pulsar.client.api.MessageId;
-import org.apache.pulsar.common.api.proto.CompressionType;
-import org.apache.pulsar.common.api.proto.MessageMetadata;
-import org.apache.pulsar.common.compression.CompressionCodecProvider;
 import org.apache.pulsar.shade.io.netty.buffer.ByteBuf;
 import org.apache.pulsar.shade.io.netty.buffer.ByteBufUtil;
 import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
+import org.apache.pulsar.shade.org.apache.pulsar.common.api.proto.CompressionType;
+import org.apache.pulsar.shade.org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.shade.org.apache.pulsar.common.compression.CompressionCodecProvider;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

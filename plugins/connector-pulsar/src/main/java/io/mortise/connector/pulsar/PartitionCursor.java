@@ -7,8 +7,8 @@ import io.mortise.spi.RefusedException;
 
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
-import org.apache.pulsar.client.impl.MessageImpl;
-import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.shade.org.apache.pulsar.client.impl.MessageImpl;
+import org.apache.pulsar.shade.org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -48,6 +48,15 @@ public final class RelayIntake {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     }
 
+    /**
+     * Lets a {@linkplain #prepare prepared} channel read in large pieces, because it carries a
+     * node's own requests. A relayed one does so once its client has logged in. Must be called on
+     * the channel's event loop.
+     */
+    public static void keepForNode(Channel channel) {
+        channel.attr(BUFFERS).get().established();
+    }
+
     /** Returns the header of a relayed channel, or null if a client has connected directly. */
     static @Nullable RelayHeader header(Channel channel) {
         return channel.hasAttr(HEADER) ? channel.attr(HEADER).get() : null;

@@ -287,12 +287,18 @@ public final class PeerLink implements AutoCloseable {
     }
 
     private final class RequestHandler extends SimpleChannelInboundHandler<Frame> {
+        private boolean isOfNode;
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, Frame request) {
             if (!context.channel().isWritable()) {
                 // A client waits for each response, so this one is not reading them.
                 var _ = context.close();
                 return;
+            }
+            if (!isOfNode && request.kind() != FrameKind.RELAY) {
+                isOfNode = true;
+                RelayIntake.keepForNode(context.channel());
             }
             switch (request.kind()) {
                 case RELAY -> relay(context, request.payload(), ADMISSION_RETRIES);

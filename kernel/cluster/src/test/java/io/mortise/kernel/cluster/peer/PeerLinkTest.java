@@ -2,6 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.peer;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,6 +113,34 @@ final class PeerLinkTest {
         assertThatThrownBy(() -> ask(client, new byte[FrameKind.SMALL_BYTES + 1]))
                 .hasMessageContaining("exceeds the limit");
         assertThat(ask(client, new byte[] {7})).containsExactly(7);
+    }
+
+    @Test
+    void aStreamIsNotReadInTheSmallPiecesOfAnUnknownClient() throws Exception {
+        PeerLink link = echo(port, null, LONG);
+        var largestRead = new AtomicInteger();
+        var received = new CountDownLatch(1 << 20);
+        var reader =
+                new SimpleChannelInboundHandler<ByteBuf>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
+                        largestRead.accumulateAndGet(in.readableBytes(), Math::max);
+                        IntStream.range(0, in.readableBytes()).forEach(_ -> received.countDown());
+                    }
+                };
+        Consumer<Channel> taker =
+                channel -> {
+                    channel.pipeline().addLast(reader);
+                    link.eventLoop().register(channel).addListener(_ -> channel.config().setAutoRead(true));
+                };
+        link.serveStreams(_ -> CompletableFuture.completedFuture(new PeerLink.StreamAnswer(new byte[1], taker)));
+        Socket node = send(PLAIN_GREETING + EMPTY_STREAM_REQUEST);
+        assertThat(node.getInputStream().readNBytes(11)).as("greeting and answer").hasSize(11);
+
+        node.getOutputStream().write(new byte[1 << 20]);
+
+        assertThat(received.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(largestRead).hasValueGreaterThan(4_096);
     }
 
     @Test

@@ -12,6 +12,10 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs each CPU-intensive task on a new low-priority platform thread. On Linux, where Java's thread
@@ -42,11 +46,35 @@ public final class BackgroundThreads implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        Thread.ofPlatform()
+        newThread(task).start();
+    }
+
+    /**
+     * Returns an executor for short tasks of the kernel, with up to one thread for each processor.
+     * Its threads end after a second without work, so it need not be closed.
+     */
+    public Executor pooled() {
+        int size = Runtime.getRuntime().availableProcessors();
+        ThreadFactory threads =
+                task -> {
+                    Thread thread = newThread(task);
+                    // The creating thread may belong to a plugin.
+                    thread.setContextClassLoader(BackgroundThreads.class.getClassLoader());
+                    return thread;
+                };
+        var pool =
+                new ThreadPoolExecutor(
+                        size, size, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    private Thread newThread(Runnable task) {
+        return Thread.ofPlatform()
                 .name(name)
                 .daemon()
                 .inheritInheritableThreadLocals(false)
-                .start(
+                .unstarted(
                         () -> {
                             Niceness.raise();
                             task.run();

@@ -23,7 +23,7 @@ final class TlsFailures extends ChannelInboundHandlerAdapter {
 
     /** Adds a TLS handler to the channel, followed by this handler. */
     static void addBehind(SslContext tls, Channel channel) {
-        channel.pipeline().addLast(tls.newHandler(channel.alloc()), INSTANCE);
+        channel.pipeline().addLast(TlsHandshakes.newHandler(tls, channel), INSTANCE);
     }
 
     @Override

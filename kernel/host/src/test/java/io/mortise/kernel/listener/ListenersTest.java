@@ -25,6 +25,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,11 +40,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 class ListenersTest {
@@ -284,6 +289,49 @@ class ListenersTest {
             Connection connection = accepted.poll(5, TimeUnit.SECONDS);
             assertThat(connection).isNotNull();
             assertThat(connection.encrypted()).isTrue();
+        }
+    }
+
+    @Test
+    void aSlowHandshakeDelaysNoOtherConnectionOfItsLoop() throws Exception {
+        settings.put("slow", new ListenerSettings(List.of("127.0.0.1"), 0, tls(), 10, null, 0));
+        var begun = new CompletableFuture<Void>();
+        var mayEnd = new CompletableFuture<String>();
+        try (var plugin = plugin("echo")) {
+            echo(plugin, "echo", Detector.ANY);
+            plugin.listen(
+                    new ListenerSpec("slow", 0, Detector.ANY, 5),
+                    connection ->
+                            connection
+                                    .channel()
+                                    .pipeline()
+                                    .get(SslHandler.class)
+                                    .engine()
+                                    .setHandshakeApplicationProtocolSelector(
+                                            (_, _) -> {
+                                                begun.complete(null);
+                                                return mayEnd.join();
+                                            }));
+            try (Socket connected = connect("echo");
+                    var slow =
+                            (SSLSocket)
+                                    trusting()
+                                            .getSocketFactory()
+                                            .createSocket("127.0.0.1", port("slow"))) {
+                SSLParameters parameters = slow.getSSLParameters();
+                parameters.setApplicationProtocols(new String[] {"test"});
+                slow.setSSLParameters(parameters);
+                var handshake = new FutureTask<>(() -> slow.getSession().isValid());
+                Thread.startVirtualThread(handshake);
+                begun.get(30, TimeUnit.SECONDS);
+
+                assertThat(answer(connected, "a")).isEqualTo("echo:a");
+
+                mayEnd.complete("test");
+                assertThat(handshake.get(30, TimeUnit.SECONDS)).isTrue();
+            } finally {
+                mayEnd.complete("test");
+            }
         }
     }
 

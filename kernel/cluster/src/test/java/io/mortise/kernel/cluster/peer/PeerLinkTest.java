@@ -2,14 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.peer;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +10,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -36,8 +32,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -131,9 +131,14 @@ final class PeerLinkTest {
         Consumer<Channel> taker =
                 channel -> {
                     channel.pipeline().addLast(reader);
-                    link.eventLoop().register(channel).addListener(_ -> channel.config().setAutoRead(true));
+                    link.eventLoop()
+                            .register(channel)
+                            .addListener(_ -> channel.config().setAutoRead(true));
                 };
-        link.serveStreams(_ -> CompletableFuture.completedFuture(new PeerLink.StreamAnswer(new byte[1], taker)));
+        link.serveStreams(
+                _ ->
+                        CompletableFuture.completedFuture(
+                                new PeerLink.StreamAnswer(new byte[1], taker)));
         Socket node = send(PLAIN_GREETING + EMPTY_STREAM_REQUEST);
         assertThat(node.getInputStream().readNBytes(11)).as("greeting and answer").hasSize(11);
 

@@ -141,7 +141,7 @@ live_mib() { # PID of a node that has the options gc_log
     awk '/ O: +Live: / {for (i = 1; $i !~ /^[0-9]+M$/; i++); live = $i + 0} END {print live}' "$work/cluster/gc-$1.log"
 }
 
-elections() { cat "$work"/cluster/mortise?.log | grep -c 'is elected in term'; }
+elections() { cat "$work"/cluster/mortise[0-2].log | grep -c 'is elected in term'; }
 
 # Failovers.
 

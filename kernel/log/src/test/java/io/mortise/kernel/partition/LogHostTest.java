@@ -323,12 +323,12 @@ final class LogHostTest {
         var random = new Random(1);
         long[] times = new long[80];
         for (int i = 0; i < times.length; i++) {
-            times[i] = 1_000 + 10 * i + random.nextInt(300);
+            times[i] = 1_000 + 10L * i + random.nextInt(300);
             world.append(log, Batches.at(times[i], "x".repeat(100_000)));
             world.settle();
         }
         for (int search = 0; search < 200; search++) {
-            long wanted = 1_000 + random.nextInt(1_200);
+            long wanted = 1_000L + random.nextInt(1_200);
             int first =
                     IntStream.range(0, times.length)
                             .filter(i -> times[i] >= wanted)

@@ -11,7 +11,7 @@ import { count, duration } from "../text/format";
 import { visible } from "../text/visible";
 import { FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
-import { Await, Card, Empty, Facts, Page, Problem, State, Tabs, Tile } from "../ui/layout";
+import { Await, Card, Empty, Facts, Page, Problem, Tabs, Tile } from "../ui/layout";
 import { confirmDeletion, useGuardedSave } from "../ui/LossNote";
 import { Named } from "../ui/Name";
 import { LocalList, Table } from "../ui/tables";
@@ -20,6 +20,7 @@ import { attempt, toast, toastFailure } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { testConnection } from "./ConnectionTest";
 import { ConnectorForm } from "./ConnectorForm";
+import { ConnectorState } from "./ConnectorState";
 import { ConnectorTrial } from "./ConnectorTrial";
 import { isLink, LinkCards } from "./LinkCards";
 import { isQuery, lagOf, QueryCard, readBy } from "./Queries";
@@ -63,7 +64,7 @@ export function Connectors() {
                   ),
                   "name",
                 ],
-                ["State", (it) => <State state={it.status.state} />],
+                ["State", (it) => <ConnectorState status={it.status} />],
                 ["Plugin", (it) => <Text value={it.plugin} />, "minor"],
                 ["Topics", (it) => <TextOr value={it.topics.join(", ")} otherwise="–" most={100} />, "minor"],
                 ["Written", (it) => count(it.status.counters?.emitted_records ?? it.status.written), "number minor"],
@@ -92,7 +93,7 @@ export function Connector({ name, tab }: { name: string; tab?: string }) {
       about={
         loaded.data && (
           <>
-            <State state={loaded.data.status.state} /> <Text value={loaded.data.plugin} />
+            <ConnectorState status={loaded.data.status} /> <Text value={loaded.data.plugin} />
           </>
         )
       }
@@ -119,14 +120,23 @@ export function Connector({ name, tab }: { name: string; tab?: string }) {
 
 type Props = { connector: ConnectorRow };
 
-function Actions({ connector: { name, tenant, paused, settings } }: Props) {
+function Actions({ connector }: Props) {
+  const { name, tenant, paused, settings } = connector;
+  const [previewing, setPreviewing] = useState(false);
   const post = (action: string, done: string) => () =>
     attempt(() => change("POST", path`/connectors/${name}/${action}`), done);
   const test = () => testConnection(path`/connectors/${name}/test`).then((it) => toast(it), toastFailure);
-  const remove = () =>
+  const remove = () => {
+    if (previewing) return;
+    setPreviewing(true);
     confirmDeletion({
-      action: "Delete connector",
-      consequence: (
+      action: isLink(connector) ? "Delete link" : "Delete connector",
+      consequence: isLink(connector) ? (
+        <>
+          The link <Named name={name} /> ends for good. Its topics stay and become writable. A new link copies them only
+          from the start, after you have deleted them here.
+        </>
+      ) : (
         <>
           The connector <Named name={name} /> stops and is deleted with its settings. What it wrote stays.
         </>
@@ -137,10 +147,11 @@ function Actions({ connector: { name, tenant, paused, settings } }: Props) {
         go("connectors");
         return `Deleted connector ${name}`;
       },
-    });
+    }).finally(() => setPreviewing(false));
+  };
   return (
     <>
-      <button class="danger" onClick={remove}>
+      <button class="danger" aria-disabled={previewing} onClick={remove}>
         Delete
       </button>
       {settings["errors.deadletterqueue.topic.name"] && (
@@ -191,7 +202,7 @@ function Status({ connector }: Props) {
           empty={<Empty title="No task runs" />}
           columns={[
             ["Task", (it) => it.task],
-            ["State", (it) => <State state={it.state} />],
+            ["State", (it) => <ConnectorState status={it} />],
             pooled && ["Node", (it) => (typeof it.node === "number" ? `node ${it.node}` : "active node")],
             ["Last error", (it) => <TextOr value={it.lastError} otherwise="–" most={300} />, "minor"],
             isProcessor ? ["Read", readBy, "number minor"] : ["Written", (it) => count(it.written), "number minor"],

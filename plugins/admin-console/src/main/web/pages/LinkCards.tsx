@@ -1,12 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { actsAs } from "../api/session";
 import type { ConnectorRow } from "../api/types";
 import { href } from "../route";
 import { count, words } from "../text/format";
 import { Card, Empty, State } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
+import { LinkCheck } from "./LinkCheck";
 
 const GROUP_STATES: Record<string, string> = {
   FOLLOWING: "It has the source's offsets.",
@@ -16,10 +18,11 @@ const GROUP_STATES: Record<string, string> = {
 
 export const isLink = ({ plugin, settings }: ConnectorRow) => plugin === "connector-kafka" && settings.type === "link";
 
-/** Shows a link's groups, its promoted topics, and what it does not carry. */
+/** Shows a link's check, its groups, its promoted topics, and what it does not carry. */
 export function LinkCards({ link: { name, groups = [], groupsKnown, promoted = [] } }: { link: ConnectorRow }) {
   return (
     <>
+      {actsAs("operator") && <LinkCheck key={name} name={name} />}
       <Card title="Consumer groups">
         <LocalList
           label="Consumer groups"

@@ -7,10 +7,11 @@ import type { ConnectorRow, TaskStatus } from "../api/types";
 import { href } from "../route";
 import { count } from "../text/format";
 import { useSubmit } from "../ui/dialogs";
-import { Await, Card, Empty, Facts, Page, Problem, State } from "../ui/layout";
+import { Await, Card, Empty, Facts, Page, Problem } from "../ui/layout";
 import { NameLink } from "../ui/Name";
 import { LocalList } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
+import { ConnectorState } from "./ConnectorState";
 import { installIfOffered } from "./Plugins";
 
 const PLUGIN = "connector-sql";
@@ -73,7 +74,7 @@ export function Queries() {
                   ),
                   "name",
                 ],
-                ["State", (it) => <State state={it.status.state} />],
+                ["State", (it) => <ConnectorState status={it.status} />],
                 ["Output topic", output, "minor"],
                 ["Read", (it) => readBy(it.status), "number minor"],
                 ["Emitted", (it) => count(it.status.counters?.emitted_records ?? 0), "number"],

@@ -46,7 +46,7 @@ interface Deletion<T> {
 
 /** Asks before a deletion, which then discards no more than the dialog shows. */
 export function confirmDeletion<T>({ action, consequence, resource, query, unit, done }: Deletion<T>) {
-  preview<T>("POST", `${resource}/delete`, {}, query).then(
+  return preview<T>("POST", `${resource}/delete`, {}, query).then(
     ({ loss, confirm }) => confirmLoss(action, consequence, loss, () => confirm().then(done), unit),
     toastFailure,
   );

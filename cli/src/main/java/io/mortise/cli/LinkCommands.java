@@ -14,7 +14,6 @@ import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,7 @@ import java.util.Map;
             LinkCommands.Status.class,
             LinkCommands.Sync.class,
             LinkCommands.ExportRules.class,
+            LinkMoveCommands.Check.class,
             LinkMoveCommands.Verify.class,
             LinkMoveCommands.Promote.class,
             LinkMoveCommands.Revert.class,
@@ -130,8 +130,7 @@ final class LinkCommands {
 
     @Command(
             name = "sync",
-            description =
-                    "Copies the offsets of groups now. Fails unless the named ones are exact.")
+            description = "Copies the offsets of groups now. Fails unless the named ones can move.")
     static final class Sync extends NamedConnectorCommand {
         @Option(
                 names = "--group",
@@ -143,27 +142,10 @@ final class LinkCommands {
         @Override
         void run(ControlClient broker) {
             link(broker, name);
-            Map<String, String> states = new HashMap<>();
-            broker.send("POST", path("/sync"), null)
-                    .path("groups")
-                    .forEach(it -> states.put(text(it, "name"), text(it, "state")));
-            for (String group : groups) {
-                String state = states.getOrDefault(group, "");
-                if (!state.equals("FOLLOWING")) {
-                    throw CommandFailure.refused("group '" + group + "' " + explain(state));
-                }
-                out().println("group '" + group + "' has the offsets of the source");
-            }
-        }
-
-        private static String explain(String state) {
-            return switch (state) {
-                case "WAITING" ->
-                        "is ahead of the copy, needs records that the copy has deleted, or cannot"
-                                + " be stored yet. See 'mortise link status', and try again";
-                case "MOVED" -> "has had a member or a commit here, so the link leaves it alone";
-                default -> "is not in source.groups, or has no offsets in the linked topics";
-            };
+            ObjectNode request = ControlClient.MAPPER.createObjectNode();
+            groups.forEach(request.putArray("groups")::add);
+            broker.send("POST", path("/sync"), request);
+            groups.forEach(it -> out().println("group '" + it + "' has the offsets of the source"));
         }
     }
 
@@ -196,7 +178,7 @@ final class LinkCommands {
     static final class Delete extends NamedConnectorCommand {
         @Option(
                 names = "--force",
-                description = "Also if the link is behind, is not running or reports a problem.")
+                description = "Also if 'link check' finds something that stays behind.")
         private boolean force;
 
         @Mixin private GuardOptions guard = new GuardOptions();

@@ -10,10 +10,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The {@code link} commands that verify a copy, move its producers here, and move them back. */
+/**
+ * The {@code link} commands that check and verify a copy, move its producers here, and move them
+ * back.
+ */
 final class LinkMoveCommands {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -46,9 +50,18 @@ final class LinkMoveCommands {
             return output.printed(plainOut(), response);
         }
 
-        /** Repeats a request for as long as it makes progress, and prints the result. */
+        /** Previews a request, or repeats it for as long as it makes progress. */
         final void complete(
-                ControlClient broker, String action, ObjectNode request, String ifStalled) {
+                ControlClient broker,
+                String action,
+                ObjectNode request,
+                GuardOptions guard,
+                String ifStalled) {
+            guard.addTo(request);
+            if (guard.isDryRun()) {
+                guard.send(this, broker, "POST", path(action), request);
+                return;
+            }
             JsonNode progress = broker.send("POST", path(action), request);
             String waiting = "";
             long changedNanos = System.nanoTime();
@@ -91,6 +104,69 @@ final class LinkMoveCommands {
         /** Returns what to add to the line about a topic that has changed. */
         String detail(JsonNode topic) {
             return "";
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = "Lists what a promotion, return or deletion would leave behind or break.")
+    static final class Check extends ForTopics {
+        private static final List<String> COMMANDS =
+                List.of("promote", "reverse", "revert", "delete");
+
+        @Option(
+                names = "--before",
+                paramLabel = "COMMAND",
+                description =
+                        "Fails if a finding stops this: promote (the default), reverse for"
+                                + " 'promote --reverse', revert or delete.")
+        private String before = "promote";
+
+        @Override
+        void run(ControlClient broker) {
+            if (!COMMANDS.contains(before)) {
+                throw CommandFailure.misused(
+                        "--before must be one of " + String.join(", ", COMMANDS));
+            }
+            JsonNode report = broker.send("POST", path("/check"), request(broker));
+            JsonNode findings = report.path("findings");
+            boolean json = printed(report);
+            if (!json) {
+                findings.forEach(this::print);
+            }
+            long count = findings.valueStream().filter(this::stopsCommand).count();
+            String command = "'link " + spelled(before) + "'";
+            if (count > 0) {
+                throw CommandFailure.refused("findings that stop " + command + ": " + count);
+            } else if (!json) {
+                out().println("nothing stops " + command);
+            }
+        }
+
+        private void print(JsonNode finding) {
+            List<String> stopped = stopped(finding).stream().map(Check::spelled).toList();
+            out().println(Printable.line(text(finding, "message")));
+            out().println("    " + text(finding, "remedy"));
+            out().println(
+                            "    stops: "
+                                    + (stopped.isEmpty() ? "nothing" : String.join(", ", stopped)));
+        }
+
+        private boolean stopsCommand(JsonNode finding) {
+            List<String> stopped = stopped(finding);
+            return stopped.contains(before)
+                    || (before.equals("reverse") && stopped.contains("promote"));
+        }
+
+        private static List<String> stopped(JsonNode finding) {
+            return finding.path("stops")
+                    .valueStream()
+                    .map(it -> it.asText().toLowerCase(Locale.ROOT))
+                    .toList();
+        }
+
+        private static String spelled(String command) {
+            return command.equals("reverse") ? "promote --reverse" : command;
         }
     }
 
@@ -149,7 +225,8 @@ final class LinkMoveCommands {
     static final class Promote extends ForTopics {
         @Option(
                 names = "--force",
-                description = "Without the source: the copy is promoted as it is.")
+                description =
+                        "Promotes the copy as it is, despite any finding or without the source.")
         private boolean force;
 
         @Option(
@@ -161,19 +238,14 @@ final class LinkMoveCommands {
 
         @Override
         void run(ControlClient broker) {
-            ObjectNode request =
-                    guard.addTo(request(broker).put("force", force).put("reverse", reverse));
-            if (guard.isDryRun()) {
-                guard.send(this, broker, "POST", path("/promote"), request);
-            } else {
-                complete(broker, "/promote", request, "Nothing was promoted");
-            }
+            ObjectNode request = request(broker).put("force", force).put("reverse", reverse);
+            complete(broker, "/promote", request, guard, "Nothing was promoted");
         }
 
         @Override
         String detail(JsonNode topic) {
             long lag = topic.path("lag").asLong();
-            return !force
+            return !force && lag == 0
                     ? ""
                     : lag < 0 ? "; its lag is unknown" : "; its last known lag was " + lag;
         }
@@ -190,12 +262,15 @@ final class LinkMoveCommands {
                 description = "Also if groups must repeat records, or some records cannot return.")
         private boolean force;
 
+        @Mixin private GuardOptions guard = new GuardOptions();
+
         @Override
         void run(ControlClient broker) {
             complete(
                     broker,
                     "/revert",
                     request(broker).put("force", force),
+                    guard,
                     "Repeat the command, or cancel the return with 'mortise link promote'");
         }
     }

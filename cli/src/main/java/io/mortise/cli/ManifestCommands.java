@@ -98,14 +98,15 @@ final class ManifestCommands {
                 names = "--prune",
                 description =
                         "Deletes what the files omit, within their tenants, prefixes and sections."
-                            + " Topics and queues stay without --delete-data, and tenants always.")
+                            + " Topics, queues and links stay without --delete-data, and tenants"
+                            + " always.")
         private boolean prune;
 
         @Option(
                 names = "--delete-data",
                 description =
                         "Allows a lower retention or limit where messages are stored. With --prune,"
-                                + " also deletes topics and queues.")
+                                + " also deletes topics, queues and links.")
         private boolean deleteData;
 
         @Override

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -109,11 +110,25 @@ final class ConnectorKind implements Kind {
         }
         all.values().removeIf(it -> !belongsTo(api, it));
         for (String name : planner.surplus(this, all.keySet())) {
-            planner.add(
-                    Stage.DELETE_CONNECTORS,
-                    planner.change(Change.Action.DELETE, this, name, List.of()),
-                    () -> api.send("DELETE", TenantApi.path("connectors", name), null));
+            Change change = planner.change(Change.Action.DELETE, this, name, List.of());
+            Runnable request = () -> api.send("DELETE", TenantApi.path("connectors", name), null);
+            if (isLink(api, Objects.requireNonNull(all.get(name)))) {
+                planner.addDeletionOfData(Stage.DELETE_CONNECTORS, change, () -> request);
+            } else {
+                planner.add(Stage.DELETE_CONNECTORS, change, request);
+            }
         }
+    }
+
+    /** While a plugin does not run, its settings are hidden, and only the topics show a link. */
+    private static boolean isLink(TenantApi api, JsonNode connector) {
+        String type = connector.path("settings").path("type").asText();
+        return type.equals("link")
+                || connector.has("promoted")
+                || (type.equals(HIDDEN)
+                        && api.list("topics", "name").values().stream()
+                                .map(it -> it.path("configs").path("link.owner"))
+                                .anyMatch(connector.path("name")::equals));
     }
 
     private static boolean belongsTo(TenantApi api, JsonNode connector) {

@@ -25,6 +25,40 @@ public interface LinkRemote extends AutoCloseable {
     /** Describes those topics that the link's settings select and the filter accepts. */
     List<RemoteTopic> topics(Predicate<String> filter) throws Exception;
 
+    /**
+     * Returns the topics that the settings select and the filter accepts, but that {@link #topics}
+     * omits because they are missing, offline or forbidden. Each has a sentence that names it and
+     * the cause.
+     *
+     * @since 1.4
+     */
+    default Map<String, String> unreadableTopics(Predicate<String> filter) throws Exception {
+        return Map.of();
+    }
+
+    /**
+     * Describes the named groups, and those of the source's other groups that the filter accepts,
+     * whether or not the settings select them. The default knows only the named groups' offsets.
+     *
+     * @since 1.4
+     */
+    default List<RemoteGroup> groups(Set<String> named, Predicate<String> others) throws Exception {
+        return committedOffsets(named).entrySet().stream()
+                .map(it -> new RemoteGroup(it.getKey(), true, false, Set.of(), it.getValue()))
+                .toList();
+    }
+
+    /**
+     * Returns the rights that the link lacks to {@link #write} to the topics, and to {@link
+     * #commitOffsets} for the groups. Changes neither, and does not disturb a running task.
+     *
+     * @since 1.4
+     */
+    default List<MissingRight> missingRights(Set<String> topics, Set<String> groups)
+            throws Exception {
+        return List.of();
+    }
+
     /** Reads committed records from an offset. Returns within a second if none arrive. */
     Slice read(String topic, int partition, long offset) throws Exception;
 
@@ -58,4 +92,29 @@ public interface LinkRemote extends AutoCloseable {
      * @param next the offset after the range
      */
     record Slice(long start, long next, List<SinkRecord> records) {}
+
+    /**
+     * A group in the source.
+     *
+     * @param readable false if the link may not describe it, so that nothing else is known
+     * @param assigned the topics that its members read; empty if that is unknown
+     * @param offsets its committed offsets in all topics
+     * @since 1.4
+     */
+    record RemoteGroup(
+            String name,
+            boolean readable,
+            boolean hasMembers,
+            Set<String> assigned,
+            List<GroupOffset> offsets) {}
+
+    /**
+     * A right that the link lacks in the source.
+     *
+     * @param topic empty unless the right is to a topic
+     * @param group empty unless the right is to a group
+     * @param message a sentence that names the right
+     * @since 1.4
+     */
+    record MissingRight(String topic, String group, String message) {}
 }

@@ -58,7 +58,7 @@ class LinkRightsTest {
             api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'trusted': 'true'}}");
 
             String operator = author(api, "operator", List.of());
-            for (String action : List.of("verification", "promote", "revert")) {
+            for (String action : List.of("check", "verification", "promote", "revert")) {
                 api.call(operator, 403, "POST", "/connectors/l/" + action, "{}");
             }
             api.call(author, 200, "POST", "/connectors/l/verification", "{}");

@@ -83,6 +83,9 @@ class OpenApiTest {
                 }
                 public LinkRemote remote(TaskContext context) { return this; }
                 public Slice read(String topic, int partition, long at) { return new Slice(at, at, List.of()); }
+                public List<MissingRight> missingRights(java.util.Set<String> topics, java.util.Set<String> groups) {
+                    return List.of(new MissingRight("linked", "", "no right to write"));
+                }
                 public void fence() {}
                 public long[] write(List<SinkRecord> records) { return new long[0]; }
                 public void commit() {}
@@ -439,14 +442,19 @@ class OpenApiTest {
         api.post("/connectors/l/source-access", "");
         api.post("/connectors/l/verification", "{'topics': ['linked']}");
         api.await("/connectors/l/verification", it -> it.path("state").asText().equals("EQUAL"));
+        api.post("/connectors/l/promote", "{'force': true}");
+        assertThat(api.command(1, "link", "check", "l", "--before", "reverse"))
+                .contains("no right to write", "stops: promote --reverse, revert");
+        api.post("/connectors/l/check", "");
         JsonNode bounds =
-                api.post("/connectors/l/promote", "{'force': true, 'preview': true}")
+                api.post("/connectors/l/promote", "{'reverse': true, 'preview': true}")
                         .at("/loss/bounds");
-        api.refused(409, "POST", "/connectors/l/promote", "{'force': true, 'bounds': []}");
-        api.post(
-                "/connectors/l/promote",
-                "{'force': true, 'reverse': true, 'bounds': " + bounds + "}");
-        api.post("/connectors/l/revert", "{'force': true}");
+        api.refused(409, "POST", "/connectors/l/promote", "{'reverse': true, 'bounds': []}");
+        api.post("/connectors/l/promote", "{'reverse': true, 'bounds': " + bounds + "}");
+        api.refused(409, "POST", "/connectors/l/revert", "{}");
+        api.refused(409, "POST", "/connectors/l/revert", "{'force': true, 'bounds': []}");
+        bounds = api.post("/connectors/l/revert", "{'preview': true}").at("/loss/bounds");
+        api.post("/connectors/l/revert", "{'bounds': " + bounds + "}");
         assertThat(api.command(0, "link", "delete", "l", "--dry-run"))
                 .contains("link 'l' keeps forgotten producers out");
         api.refused(409, "POST", "/connectors/l/delete", "{'bounds': []}");

@@ -152,7 +152,12 @@ final class LinkFaultsTest {
                                             "User:link",
                                             ResourceType.TRANSACTIONAL_ID,
                                             "*",
-                                            AclOperation.WRITE)))
+                                            AclOperation.WRITE),
+                                    acl(
+                                            "User:link",
+                                            ResourceType.GROUP,
+                                            "billing",
+                                            AclOperation.READ)))
                     .all()
                     .get();
         }
@@ -192,19 +197,8 @@ final class LinkFaultsTest {
 
     private static void revertWithTheMovedGroup(ApacheKafka kafka, BrokerProcess node)
             throws Exception {
-        assertThatThrownBy(() -> node.command("link", "revert", "old"))
-                .hasMessageContaining("needs Read on group 'billing'");
         try (Admin admin =
                 Admin.create(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()))) {
-            admin.createAcls(
-                            List.of(
-                                    acl(
-                                            "User:link",
-                                            ResourceType.GROUP,
-                                            "billing",
-                                            AclOperation.READ)))
-                    .all()
-                    .get();
             assertThat(node.command("link", "revert", "old"))
                     .contains("'ledger' is back in the source");
             assertThat(

@@ -56,6 +56,9 @@ final class MovingFromKafkaTest {
             applications.startConsumer("billing", broker.bootstrap());
             awaitProgress(applications, broker.bootstrap());
 
+            assertThat(terminal.start(steps.next()).fails())
+                    .contains("'orders' still grows", "group 'audit' still has members")
+                    .doesNotContain("group 'billing' still has members");
             String promote = steps.next();
             assertThat(terminal.start(promote).fails()).contains("Stop its producers first");
             // The producer stops last, so that the others move with a backlog.

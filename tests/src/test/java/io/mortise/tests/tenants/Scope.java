@@ -53,6 +53,7 @@ enum Scope {
                     POST /connectors/{name}/sync; POST /connectors/{name}/source-access
                     GET,POST /connectors/{name}/verification; POST /connectors/{name}/promote
                     POST /connectors/{name}/revert; POST /connectors/{name}/delete
+                    POST /connectors/{name}/check
                     POST /connectors/{name}/positions/delete; POST /tenants/{name}/delete
                     POST /connectors/{name}/test; POST /connectors/{name}/try
                     GET,PATCH,DELETE /connectors/{name}/positions; GET /connector-plugins/{name}

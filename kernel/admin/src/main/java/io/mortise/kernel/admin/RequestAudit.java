@@ -43,7 +43,7 @@ public final class RequestAudit {
                             "|",
                             "POST /api/v1/groups/[^/]+/(reset|delete-offsets)",
                             "POST /api/v1/queues/[^/]+/(replay|move|discard|purge)",
-                            "POST /api/v1/connectors/[^/]+/promote",
+                            "POST /api/v1/connectors/[^/]+/(promote|revert)",
                             "POST /api/v1/.+/delete",
                             "PATCH /api/v1/(topics/[^/]+|connectors/[^/]+/positions)",
                             "PUT /api/v1/topology/[^/]+"));

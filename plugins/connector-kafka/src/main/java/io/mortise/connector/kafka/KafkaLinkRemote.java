@@ -40,6 +40,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -51,6 +53,7 @@ final class KafkaLinkRemote implements LinkRemote {
     private static final Duration CLOSING = Duration.ofSeconds(2);
 
     private final Settings settings;
+    private final String transactionalPrefix;
     private final String transactionalId;
     private @Nullable Admin admin;
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
@@ -58,7 +61,8 @@ final class KafkaLinkRemote implements LinkRemote {
 
     KafkaLinkRemote(TaskContext context) {
         settings = context.settings();
-        transactionalId = "mortise-" + context.qualifiedName() + "-" + context.index();
+        transactionalPrefix = "mortise-" + context.qualifiedName() + "-";
+        transactionalId = transactionalPrefix + context.index();
     }
 
     private static <T> T explained(Callable<T> request) throws Exception {
@@ -91,7 +95,25 @@ final class KafkaLinkRemote implements LinkRemote {
     @Override
     public List<RemoteTopic> topics(Predicate<String> filter) throws Exception {
         return explained(
-                () -> new RemoteTopics(admin(), settings).describe(filter, new ArrayList<>()));
+                () -> new RemoteTopics(admin(), settings).describe(filter, new HashMap<>()));
+    }
+
+    @Override
+    public Map<String, String> unreadableTopics(Predicate<String> filter) throws Exception {
+        Map<String, String> omitted = new TreeMap<>();
+        explained(() -> new RemoteTopics(admin(), settings).describe(filter, omitted));
+        return omitted;
+    }
+
+    @Override
+    public List<RemoteGroup> groups(Set<String> named, Predicate<String> others) throws Exception {
+        return explained(() -> RemoteGroups.describe(admin(), named, others));
+    }
+
+    @Override
+    public List<MissingRight> missingRights(Set<String> topics, Set<String> groups)
+            throws Exception {
+        return explained(() -> ReturnRights.missing(admin(), transactionalPrefix, topics, groups));
     }
 
     @Override
@@ -215,7 +237,13 @@ final class KafkaLinkRemote implements LinkRemote {
 
     @Override
     public Map<String, List<GroupOffset>> committedOffsets(Set<String> groups) throws Exception {
-        return explained(() -> RemoteGroups.offsets(admin(), groups, _ -> true));
+        Set<String> forbidden = new TreeSet<>();
+        var offsets = explained(() -> RemoteGroups.offsets(admin(), groups, forbidden));
+        if (!forbidden.isEmpty()) {
+            throw new IllegalStateException(
+                    "the link's user needs Describe on these groups in the source: " + forbidden);
+        }
+        return offsets;
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -55,7 +57,8 @@ final class KafkaLinkTask implements LinkTask {
     private final Map<TopicPartition, Cursor> cursors = new HashMap<>();
     private final Map<String, RemoteTopic> topics = new HashMap<>();
     private final List<Span> spans = new ArrayList<>();
-    private final List<String> topicWarnings = new ArrayList<>();
+    private final Map<String, String> omittedTopics = new TreeMap<>();
+    private final Set<String> forbiddenGroups = new TreeSet<>();
     private final Set<TopicPartition> diverged = new HashSet<>();
 
     /** The partitions that ended before their copies at the last assignment. */
@@ -106,18 +109,18 @@ final class KafkaLinkTask implements LinkTask {
                             LinkClients.consumer(settings), watch, built.new Deserializer());
             built.observe(consumer);
         } catch (RuntimeException e) {
-            throw Cluster.explain(e);
+            throw explain(e);
         }
     }
 
     @Override
     public List<RemoteTopic> topics(Predicate<String> share) throws Exception {
         List<RemoteTopic> described;
-        topicWarnings.clear();
+        omittedTopics.clear();
         try {
-            described = remote.describe(share, topicWarnings);
+            described = remote.describe(share, omittedTopics);
         } catch (ExecutionException e) {
-            throw Cluster.explain(e);
+            throw explain(e);
         }
         for (RemoteTopic topic : described) {
             requireSameId(topic.name(), topic.id());
@@ -125,6 +128,14 @@ final class KafkaLinkTask implements LinkTask {
         topics.clear();
         described.forEach(it -> topics.put(it.name(), it));
         return described;
+    }
+
+    /** A refused login is retried, because nobody watches a standby while a password rotates. */
+    private static Exception explain(Exception failure) {
+        Exception explained = Cluster.explain(failure);
+        return explained.getCause() instanceof SaslAuthenticationException refusal
+                ? new RetriableException(String.valueOf(explained.getMessage()), refusal)
+                : explained;
     }
 
     /** Restarts the task, and so discards what it has fetched, if a topic has been replaced. */
@@ -198,7 +209,7 @@ final class KafkaLinkTask implements LinkTask {
             }
             return records;
         } catch (KafkaException | ExecutionException e) {
-            throw Cluster.explain(e);
+            throw explain(e);
         }
     }
 
@@ -317,8 +328,10 @@ final class KafkaLinkTask implements LinkTask {
     public Map<String, List<GroupOffset>> groupOffsets() throws Exception {
         Set<TopicPartition> continued = new HashSet<>(cursors.keySet());
         continued.removeAll(shorter);
+        forbiddenGroups.clear();
         try {
-            return new RemoteGroups(admin, settings.list(KafkaLink.GROUPS)).offsets(continued);
+            return new RemoteGroups(admin, settings.list(KafkaLink.GROUPS))
+                    .offsets(continued, forbiddenGroups);
         } catch (ExecutionException e) {
             throw new RetriableException(String.valueOf(Cluster.explain(e).getMessage()), e);
         }
@@ -344,7 +357,12 @@ final class KafkaLinkTask implements LinkTask {
             warnings.add(
                     "topic '%s' is not copied: the link's user needs Read on it".formatted(topic));
         }
-        warnings.addAll(topicWarnings);
+        warnings.addAll(omittedTopics.values());
+        for (String group : forbiddenGroups) {
+            warnings.add(
+                    "group '%s' does not follow: the link's user needs Describe on it"
+                            .formatted(group));
+        }
         return warnings;
     }
 

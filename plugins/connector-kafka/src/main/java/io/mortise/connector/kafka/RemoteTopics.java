@@ -71,20 +71,35 @@ final class RemoteTopics {
     /**
      * Describes the selected topics of one task.
      *
-     * @param warnings receives the topics that are omitted, each with the reason
+     * @param omitted receives the topics that are omitted, each with the reason
      */
-    List<RemoteTopic> describe(Predicate<String> share, List<String> warnings)
+    List<RemoteTopic> describe(Predicate<String> share, Map<String, String> omitted)
             throws ExecutionException, InterruptedException {
         List<String> found = ids().keySet().stream().filter(share).toList();
         names.stream()
                 .filter(it -> share.test(it) && !found.contains(it))
-                .map(
-                        "the source has no topic '%s', or the link's user may not describe it"
-                                ::formatted)
-                .forEach(warnings::add);
+                .forEach(
+                        it ->
+                                omitted.put(
+                                        it,
+                                        "the source has no topic '%s', or the link's user may not describe it"
+                                                .formatted(it)));
         var configs =
                 admin.describeConfigs(found.stream().map(RemoteTopics::resource).toList()).values();
-        Map<String, TopicDescription> topics = admin.describeTopics(found).allTopicNames().get();
+        Map<String, TopicDescription> topics = new TreeMap<>();
+        for (TopicDescription topic : admin.describeTopics(found).allTopicNames().get().values()) {
+            // A request for the offsets of such a partition would hold up those of all others.
+            topic.partitions().stream()
+                    .filter(it -> it.leader() == null || it.leader().isEmpty())
+                    .findFirst()
+                    .ifPresentOrElse(
+                            it ->
+                                    omitted.put(
+                                            topic.name(),
+                                            "topic '%s' is not copied while its partition %d has no leader in the source"
+                                                    .formatted(topic.name(), it.partition())),
+                            () -> topics.put(topic.name(), topic));
+        }
         ListOffsetsResult starts =
                 offsets(topics.values(), OffsetSpec.earliest(), IsolationLevel.READ_COMMITTED);
         ListOffsetsResult ends =
@@ -92,8 +107,8 @@ final class RemoteTopics {
         ListOffsetsResult highs =
                 offsets(topics.values(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         List<RemoteTopic> described = new ArrayList<>();
-        for (String name : found) {
-            TopicDescription topic = topics.get(name);
+        for (TopicDescription topic : topics.values()) {
+            String name = topic.name();
             try {
                 Config config = configs.get(resource(name)).get();
                 described.add(
@@ -106,7 +121,8 @@ final class RemoteTopics {
                 if (!(e.getCause() instanceof AuthorizationException)) {
                     throw e;
                 }
-                warnings.add(
+                omitted.put(
+                        name,
                         "topic '%s' is not copied: the link's user needs DescribeConfigs on it"
                                 .formatted(name));
             }

@@ -161,7 +161,6 @@ class KafkaLinkMoveTest extends LinkFixture {
                 commit(local, "r.at" + i, "r.ledger", here.get(i));
                 commit(local, "r.after" + i, "r.ledger", here.get(i) + 1);
             }
-            commit(local, "foreign", "r.ledger", 12);
             var text = new StringDeserializer();
             try (var member =
                     new KafkaConsumer<>(
@@ -180,9 +179,12 @@ class KafkaLinkMoveTest extends LinkFixture {
                 assertThat(progress.path("waiting").asText())
                         .contains("group 'r.at0' has members here");
             }
+            commit(local, "foreign", "r.ledger", 12);
 
-            assertThat(complete(broker, "revert", "{}").path("notes").toString())
-                    .contains("get no offsets in the source: 1");
+            assertThatThrownBy(() -> complete(broker, "revert", "{}"))
+                    .hasMessageContaining("group 'foreign' reads these topics here");
+            assertThat(confirm(broker, "revert", "{}").path("notes").toString())
+                    .contains("group 'foreign'", "gets no offsets in the source");
 
             assertThat(values(kafka.bootstrap(), "r.ledger"))
                     .isEqualTo(values(broker.bootstrap(), "r.ledger"));
@@ -261,7 +263,7 @@ class KafkaLinkMoveTest extends LinkFixture {
                         settings("back|lost", ", \"source.groups\": \"g*\"")
                                 .replace(kafka.bootstrap(), first.bootstrap()));
                 broker.awaitState("old", "RUNNING");
-                complete(broker, "promote", "{'topics': ['back']}");
+                confirm(broker, "promote", "{'topics': ['back']}");
                 assertThat(config(broker, "back", "delivery.delay.ms")).isEqualTo("2");
                 assertThatThrownBy(() -> complete(broker, "revert", "{}"))
                         .hasMessageContaining("the source would delay its records again");
@@ -373,9 +375,10 @@ class KafkaLinkMoveTest extends LinkFixture {
                         "segment.ms", "100",
                         "min.cleanable.dirty.ratio", "0"));
         create("t.retained", 1, Map.of("cleanup.policy", "compact"));
+        create("t.doubted", 1, Map.of("cleanup.policy", "compact", "delete.retention.ms", "1"));
         create("t.gapless", 1, Map.of("cleanup.policy", "compact", "delete.retention.ms", "1"));
         try (var producer = producer(kafka.bootstrap(), Map.of())) {
-            List<String> topics = List.of("t.table", "t.retained", "t.gapless");
+            List<String> topics = List.of("t.table", "t.retained", "t.gapless", "t.doubted");
             try (var broker = ConnectorBroker.start(data, PLUGIN)) {
                 link(broker, "t[.].*", "");
                 for (String topic : topics) {
@@ -386,6 +389,7 @@ class KafkaLinkMoveTest extends LinkFixture {
             long stoppedNanos = System.nanoTime();
             producer.send(new ProducerRecord<>("t.table", "deleted", null)).get();
             writeTransactions("t.retained");
+            writeTransactions("t.doubted");
             write("t.gapless", 3);
             ConnectorBroker.await(
                     () -> {
@@ -399,12 +403,19 @@ class KafkaLinkMoveTest extends LinkFixture {
         }
 
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
-            awaitWarning(broker, "partition t.table-0: the link was behind for longer");
+            awaitWarning(
+                    broker, "partition t.doubted-0 and 1 more: the link was behind for longer");
             assertThat(verify(broker, "t.table").path("state").asText()).isEqualTo("DIFFERENT");
             broker.request("POST", "/connectors/old/restart", null);
             broker.awaitState("old", "RUNNING");
 
-            assertThat(complete(broker, "promote", "{}").path("notes"))
+            assertThatThrownBy(() -> complete(broker, "promote", "{}"))
+                    .hasMessageContaining("partition t.table-0: the link was behind")
+                    .hasMessageContaining("partition t.doubted-0: the link was behind");
+            awaitEqual(broker, "t.doubted");
+            assertThat(verify(broker, "t.doubted").path("state").asText()).isEqualTo("EQUAL");
+            complete(broker, "promote", "{'topics': ['t.doubted']}");
+            assertThat(confirm(broker, "promote", "{}").path("notes"))
                     .singleElement()
                     .asString()
                     .contains("t.table-0", "may have missed tombstones");
@@ -523,7 +534,7 @@ class KafkaLinkMoveTest extends LinkFixture {
             assertThatThrownBy(() -> complete(broker, "revert", "{'topics': ['w.table']}"))
                     .hasMessageContaining("the source refuses that record");
             assertThat(
-                            complete(broker, "revert", "{'topics': ['w.table'], 'force': true}")
+                            confirm(broker, "revert", "{'topics': ['w.table']}")
                                     .path("notes")
                                     .toString())
                     .contains("left out: 2, the first at offset 5");
@@ -621,7 +632,7 @@ class KafkaLinkMoveTest extends LinkFixture {
             broker.produce("unrelated", "k", "v");
 
             assertThatThrownBy(() -> complete(broker, "revert", "{}"))
-                    .hasMessageContaining("does not copy their records back: 'invoices-dlt'. With");
+                    .hasMessageContaining("'invoices-dlt' was not copied from the source");
             broker.produce("invoices", "k", "still writable");
             assertThat(
                             complete(broker, "revert", "{'topics': ['invoices']}")
@@ -631,7 +642,7 @@ class KafkaLinkMoveTest extends LinkFixture {
             assertThatThrownBy(() -> complete(broker, "revert", "{}"))
                     .hasMessageContaining("'invoices-dlt'");
             assertThat(complete(broker, "revert", "{'force': true}").path("notes").toString())
-                    .contains("'invoices-dlt': those records stay here");
+                    .contains("'invoices-dlt'", "its records stay here: 1");
         }
     }
 
@@ -664,24 +675,5 @@ class KafkaLinkMoveTest extends LinkFixture {
                 .skip(1)
                 .map(it -> Long.valueOf(it.split(" ", 2)[0]))
                 .toList();
-    }
-
-    private static void commit(Admin admin, String group, String topic, long offset)
-            throws Exception {
-        admin.alterConsumerGroupOffsets(
-                        group,
-                        Map.of(
-                                new TopicPartition(topic, 0),
-                                new OffsetAndMetadata(offset, "at " + offset)))
-                .all()
-                .get();
-    }
-
-    private static OffsetAndMetadata committed(Admin admin, String group, String topic)
-            throws Exception {
-        return admin.listConsumerGroupOffsets(group)
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .get(new TopicPartition(topic, 0));
     }
 }

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -43,20 +44,52 @@ abstract class LinkFixture {
     static ApacheKafka kafka;
     static Admin source;
 
+    /** The address at which clients log in with SCRAM, and need ACLs. */
+    static String secured;
+
+    private static int controllerPort;
+
     @TempDir Path data;
 
     @BeforeAll
     static void start() throws Exception {
+        int port = FreePorts.next();
+        controllerPort = FreePorts.next();
+        secured = "127.0.0.1:" + FreePorts.next();
         kafka =
                 new ApacheKafka(
-                        FreePorts.next(),
+                        port,
                         """
                         log.retention.hours=2160
                         log.cleaner.backoff.ms=200
                         log.cleaner.dedupe.buffer.size=8388608
                         transaction.state.log.num.partitions=1
-                        """);
+                        listeners=PLAINTEXT://127.0.0.1:%1$d,SASL_PLAINTEXT://%2$s,CONTROLLER://127.0.0.1:%3$d
+                        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,SASL_PLAINTEXT://%2$s
+                        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+                        controller.quorum.voters=1@127.0.0.1:%3$d
+                        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                        super.users=User:ANONYMOUS
+                        sasl.enabled.mechanisms=SCRAM-SHA-256
+                        listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+                        """
+                                .formatted(port, secured, controllerPort));
         source = admin(kafka.bootstrap());
+    }
+
+    /** Adds a broker with the id 2 to the source. */
+    static ApacheKafka startSecondNode() throws Exception {
+        int port = FreePorts.next();
+        return new ApacheKafka(
+                port,
+                """
+                process.roles=broker
+                node.id=2
+                listeners=PLAINTEXT://127.0.0.1:%d
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+                controller.quorum.voters=1@127.0.0.1:%d
+                """
+                        .formatted(port, controllerPort));
     }
 
     @AfterAll
@@ -205,5 +238,33 @@ abstract class LinkFixture {
         } while (!progress.path("done").asBoolean() && System.nanoTime() < deadline);
         assertThat(progress.path("waiting").asText()).as("%s", broker.status("old")).isEmpty();
         return progress;
+    }
+
+    /** Previews a promotion or a return, and completes it with the bounds of that preview. */
+    static JsonNode confirm(ConnectorBroker broker, String action, String body) throws Exception {
+        String members = body.equals("{}") ? "{" : body.substring(0, body.length() - 1) + ", ";
+        JsonNode preview =
+                broker.request(
+                        "POST",
+                        "/connectors/old/" + action,
+                        (members + "'preview': true}").replace('\'', '"'));
+        return complete(broker, action, members + "'bounds': " + preview.at("/loss/bounds") + "}");
+    }
+
+    static void commit(Admin admin, String group, String topic, long offset) throws Exception {
+        admin.alterConsumerGroupOffsets(
+                        group,
+                        Map.of(
+                                new TopicPartition(topic, 0),
+                                new OffsetAndMetadata(offset, "at " + offset)))
+                .all()
+                .get();
+    }
+
+    static OffsetAndMetadata committed(Admin admin, String group, String topic) throws Exception {
+        return admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .get(new TopicPartition(topic, 0));
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.link;
 
+import io.mortise.kernel.connector.link.LinkFinding.Kind;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
@@ -33,7 +34,8 @@ import java.util.stream.Collectors;
 final class GroupReturn {
     private final LinkHandle link;
     private final Links links;
-    private final ReturnNotes notes;
+    private final LinkFindings findings;
+    private final Set<String> notes;
 
     /** The names of the promoted topics that return. */
     private final Set<String> returning;
@@ -50,11 +52,13 @@ final class GroupReturn {
     GroupReturn(
             LinkHandle link,
             Links links,
-            ReturnNotes notes,
+            LinkFindings findings,
+            Set<String> notes,
             Set<String> returning,
             Map<String, Topic> linked) {
         this.link = link;
         this.links = links;
+        this.findings = findings;
         this.notes = notes;
         this.returning = returning;
         this.linked = linked;
@@ -64,12 +68,9 @@ final class GroupReturn {
      * Reads the link's groups that have offsets in the selected topics.
      *
      * @param stable true to wait for transactions that commit offsets
-     * @return what the return must wait for, or null
+     * @return why the groups cannot be read yet, or null
      */
     @Nullable String load(Predicate<String> selected, boolean stable) throws InterruptedException {
-        if (links.imports() == null && notes.isForced()) {
-            return null;
-        }
         Set<String> chosen = new HashSet<>(returning);
         linked.keySet().stream().filter(selected).forEach(chosen::add);
         List<ExportedGroup> readers;
@@ -79,21 +80,27 @@ final class GroupReturn {
             return e.refusal().message();
         }
         Predicate<String> ofLink = link.groups();
-        readers.stream().filter(it -> ofLink.test(it.name())).forEach(groups::add);
-        if (readers.size() > groups.size()) {
-            notes.add(
-                    "groups that read these topics here, but are not among the link's groups, get"
-                            + " no offsets in the source: "
-                            + (readers.size() - groups.size()));
+        for (ExportedGroup reader : readers) {
+            String name = reader.name();
+            if (!ofLink.test(name)) {
+                findings.ofGroup(
+                        Kind.GROUP_NOT_RETURNED,
+                        name,
+                        "",
+                        "group '%s' reads these topics here, but is not in source.groups, so it gets no offsets in the source"
+                                .formatted(name));
+                continue;
+            }
+            groups.add(reader);
+            if (reader.hasMembers()) {
+                findings.ofGroup(
+                        Kind.GROUP_MEMBERS_HERE,
+                        name,
+                        "",
+                        "group '%s' has members here".formatted(name));
+            }
         }
-        return groups.stream()
-                .filter(ExportedGroup::hasMembers)
-                .map(
-                        it ->
-                                "group '%s' has members here. Stop its consumers; those of Kafka Streams leave only after their session timeout"
-                                        .formatted(it.name()))
-                .findFirst()
-                .orElse(null);
+        return null;
     }
 
     /**
@@ -145,6 +152,11 @@ final class GroupReturn {
         Map<String, List<GroupOffset>> remote = link.ask(it -> it.committedOffsets(names));
         var plan = new Plan(link.stored());
         groups.forEach(it -> plan.add(it, remote.getOrDefault(it.name(), List.of())));
+    }
+
+    /** Returns the names of the groups that get offsets in the source. */
+    Set<String> planned() {
+        return planned.keySet();
     }
 
     void commit() {
@@ -241,10 +253,12 @@ final class GroupReturn {
                                     && !checkpoint.text().equals(LinkTask.DIVERGED)))) {
                 return true;
             }
-            notes.unlessForced(
-                    "the source no longer has the copied records of partition %s-%d"
-                            .formatted(local.topic(), local.partition()),
-                    "group '%s' gets no offset in it".formatted(group));
+            findings.ofGroup(
+                    Kind.GROUP_OFFSET_LOST,
+                    group,
+                    local.topic(),
+                    "the source no longer has the copied records of partition %s-%d, so group '%s' gets no offset in it"
+                            .formatted(local.topic(), local.partition(), group));
             return false;
         }
 
@@ -261,10 +275,12 @@ final class GroupReturn {
             } else if (pair != null) {
                 offset = pair.remoteOffset(local.offset());
             } else {
-                notes.unlessForced(
-                        "group '%s' is so far behind in partition %s that its offset in the source is no longer known"
-                                .formatted(group, partition),
-                        "it repeats the records since the promotion");
+                findings.ofGroup(
+                        Kind.GROUP_OFFSET_LOST,
+                        group,
+                        local.topic(),
+                        "group '%s' is so far behind in partition %s that its offset in the source is no longer known, so it repeats the records since the promotion"
+                                .formatted(group, partition));
                 offset = position.promotedAt();
             }
             return position.stray() < 0 ? offset : Math.min(offset, position.stray());

@@ -7,6 +7,7 @@ import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.LinkState;
 import io.mortise.kernel.connector.PluginCall;
 import io.mortise.kernel.connector.TaskGroup;
+import io.mortise.kernel.connector.link.LinkFinding.Kind;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.position.Positions;
@@ -17,8 +18,6 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,10 +25,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * An operator's requests to verify, promote, revert and delete links. Thread-safe; methods block.
+ * An operator's requests to check, verify, promote, revert and delete links. Thread-safe; methods
+ * block.
  */
 public final class LinkControl implements LinkState, AutoCloseable {
     private static final int MAX_VERIFICATIONS = 2;
@@ -125,39 +125,99 @@ public final class LinkControl implements LinkState, AutoCloseable {
         verifications.values().forEach(LinkVerification::cancel);
     }
 
-    /** Returns what a forced promotion would give up now. */
-    public LinkLoss previewPromotion(ConnectorDefinition link, List<String> wanted) {
+    /**
+     * Returns all that a command on the given topics and prefixes, or on all, would leave behind.
+     */
+    public List<LinkFinding> check(ConnectorDefinition link, List<String> wanted) {
         try (LinkHandle handle = open(link)) {
-            var promotion =
-                    new LinkPromotion(handle, links, runtime.status(link.name()), true, false);
-            return TaskGroup.unchecked(() -> promotion.preview(wanted));
+            return TaskGroup.unchecked(() -> check(handle, wanted));
         }
     }
 
-    /**
-     * Makes one attempt to promote the topics with the given names and prefixes, or all.
-     *
-     * @param check called before a forced promotion changes anything; throws to refuse it
-     */
-    public LinkProgress promote(
-            ConnectorDefinition link,
-            List<String> wanted,
-            boolean force,
-            boolean reverse,
-            Consumer<LinkLoss> check) {
+    private List<LinkFinding> check(LinkHandle link, List<String> wanted)
+            throws InterruptedException {
+        ConnectorDefinition definition = link.group().definition();
+        ConnectorStatus status = runtime.status(link.name());
+        Set<String> known = link.topicNames();
+        Predicate<String> selected =
+                wanted.isEmpty() ? _ -> true : link.selection(wanted, known, "linked or promoted");
+        var findings = new LinkFindings();
+        var check = new LinkCheck(link, links, status, selected, findings);
+        check.checkCopy(false);
+        addEndFindings(definition, status, findings);
+        Set<String> reversible = new TreeSet<>(check.linked().keySet());
+        promoted(definition).stream()
+                .filter(it -> it.state() != PromotionState.REVERTED && selected.test(it.topic()))
+                .forEach(it -> reversible.add(it.topic()));
+        check.checkWayBack(reversible, false);
+        try {
+            if (!known.isEmpty() && check.hasSource()) {
+                new LinkReturn(link, links, status, wanted, findings).check();
+            }
+        } catch (RefusedException e) {
+            findings.ofLink(Kind.CANNOT_RETURN, e.refusal().message());
+        }
+        return findings.all();
+    }
+
+    /** Copies the offsets of a link's groups, and refuses unless the named ones could move now. */
+    public void sync(ConnectorDefinition link, List<String> groups) {
+        ConnectorStatus status = runtime.status(link.name());
+        links.sync(link.name(), status.tasks().size());
+        if (groups.isEmpty()) {
+            return;
+        }
+        var findings = new LinkFindings();
+        try (LinkHandle handle = open(link)) {
+            var check =
+                    new LinkCheck(handle, links, runtime.status(link.name()), _ -> true, findings);
+            TaskGroup.unchecked(
+                    () -> {
+                        check.checkGroups(new TreeSet<>(groups));
+                        return true;
+                    });
+        }
+        if (!findings.all().isEmpty()) {
+            throw new RefusedException(Reason.IN_USE, LinkConsent.describe(findings.all()));
+        }
+    }
+
+    /** Returns the findings that a promotion would have to accept now. */
+    public List<LinkFinding> previewPromotion(
+            ConnectorDefinition link, List<String> wanted, boolean reverse, boolean force) {
         try (LinkHandle handle = open(link)) {
             var promotion =
-                    new LinkPromotion(handle, links, runtime.status(link.name()), force, reverse);
-            return TaskGroup.unchecked(() -> promotion.run(wanted, check));
+                    new LinkPromotion(handle, links, runtime.status(link.name()), wanted, reverse);
+            return TaskGroup.unchecked(() -> promotion.preview(force));
+        }
+    }
+
+    /** Makes one attempt to promote the topics with the given names and prefixes, or all. */
+    public LinkProgress promote(
+            ConnectorDefinition link, List<String> wanted, boolean reverse, LinkConsent consent) {
+        try (LinkHandle handle = open(link)) {
+            var promotion =
+                    new LinkPromotion(handle, links, runtime.status(link.name()), wanted, reverse);
+            return TaskGroup.unchecked(() -> promotion.run(consent));
+        }
+    }
+
+    /** Returns the findings that a return would have to accept now. */
+    public List<LinkFinding> previewReturn(ConnectorDefinition link, List<String> wanted) {
+        try (LinkHandle handle = open(link)) {
+            return TaskGroup.unchecked(newReturn(handle, wanted)::preview);
         }
     }
 
     /** Makes one attempt to return the topics with the given names and prefixes, or all. */
-    public LinkProgress revert(ConnectorDefinition link, List<String> wanted, boolean force) {
+    public LinkProgress revert(ConnectorDefinition link, List<String> wanted, LinkConsent consent) {
         try (LinkHandle handle = open(link)) {
-            var attempt = new LinkReturn(handle, links, runtime.status(link.name()), wanted, force);
-            return TaskGroup.unchecked(attempt::run);
+            return TaskGroup.unchecked(() -> newReturn(handle, wanted).run(consent));
         }
+    }
+
+    private LinkReturn newReturn(LinkHandle link, List<String> wanted) {
+        return new LinkReturn(link, links, runtime.status(link.name()), wanted, new LinkFindings());
     }
 
     /**
@@ -216,59 +276,74 @@ public final class LinkControl implements LinkState, AutoCloseable {
                 .anyMatch(it -> link.name().equals(LinkOwner.of(it)));
     }
 
-    /** Refuses to delete a link while that could lose records. Accepts any other connector. */
-    public void requireDispensable(ConnectorDefinition link) {
-        String risk = risk(link);
-        if (risk != null) {
-            throw new RefusedException(
-                    Reason.IN_USE,
-                    "link '%s' %s. See 'mortise link status %1$s', or use 'mortise link delete %1$s --force'"
-                            .formatted(link.name(), risk));
+    /** Returns the topics that a link still copies from its source. */
+    public List<Topic> linkedTopics(ConnectorDefinition link) {
+        List<Topic> linked = new ArrayList<>(topics.all(link.tenant()));
+        linked.removeIf(it -> !link.name().equals(LinkOwner.of(it)));
+        if (!linked.isEmpty()) {
+            Set<String> promoted = new TreeSet<>();
+            promoted(link).forEach(it -> promoted.add(it.topic()));
+            linked.removeIf(it -> promoted.contains(it.name()));
         }
+        return linked;
     }
 
-    /** Returns what the deletion of a link would give up; nothing for any other connector. */
-    public LinkLoss lossByDeletion(ConnectorDefinition link) {
-        String risk = risk(link);
-        if (risk == null) {
-            return new LinkLoss(Map.of(), List.of());
-        }
-        Map<String, Long> lags = new TreeMap<>();
-        runtime.status(link.name())
-                .lag()
-                .forEach(it -> lags.merge(it.topic(), it.lag(), Long::sum));
-        promoted(link).forEach(it -> lags.put(it.topic(), it.lag()));
-        lags.values().removeIf(it -> it == 0);
-        return new LinkLoss(lags, List.of("link '%s' %s".formatted(link.name(), risk)));
-    }
-
-    private @Nullable String risk(ConnectorDefinition link) {
-        boolean owner = ownsTopics(link);
-        if (!owner && promotedIfLoaded(link).isEmpty() && !isKnownLink(link)) {
-            return null;
-        }
-        List<PromotedTopic> promoted = promoted(link);
-        for (PromotedTopic topic : promoted) {
-            if (topic.lag() > 0) {
-                return "has not copied all of topic '%s' back".formatted(topic.topic());
-            } else if (!topic.state().isWritable()
-                    && topics.find(link.tenant(), topic.topic()) != null) {
-                return "keeps forgotten producers out of topic '%s', which returns to the source; delete that topic first"
-                        .formatted(topic.topic());
-            }
+    /**
+     * Returns the findings that the deletion of a link would have to accept now; none for another
+     * connector. The source is asked only if topics are still linked.
+     *
+     * @param quick true to wait neither for producers to show nor long for the source
+     */
+    public List<LinkFinding> previewDeletion(ConnectorDefinition link, boolean quick) {
+        if (!ownsTopics(link) && promotedIfLoaded(link).isEmpty() && !isKnownLink(link)) {
+            return List.of();
         }
         ConnectorStatus status = runtime.status(link.name());
-        boolean running = status.state() == ConnectorStatus.State.RUNNING;
-        if (running && !status.lastError().isEmpty()) {
-            return "reports a problem";
+        var findings = new LinkFindings();
+        addEndFindings(link, status, findings);
+        if (!linkedTopics(link).isEmpty()) {
+            try (LinkHandle handle = open(link)) {
+                var check = new LinkCheck(handle, links, status, _ -> true, findings);
+                TaskGroup.unchecked(
+                        () -> {
+                            check.checkCopy(quick);
+                            return true;
+                        });
+            } catch (RefusedException e) { // For example, the plugin is not running.
+                findings.ofLink(
+                        Kind.SOURCE_UNKNOWN,
+                        LinkCheck.describeUnknownSource(link.name(), e.refusal().message()));
+            }
         }
-        boolean current =
-                running
-                        && status.lag().stream()
-                                .allMatch(it -> it.lag() == 0 && it.staleSeconds() == null)
-                        && links.groups(link.name()).stream()
-                                .noneMatch(it -> it.state() == Links.GroupState.WAITING);
-        return owner && !current ? "may be behind, and its topics cannot be linked again" : null;
+        return findings.stopping(LinkAction.DELETE);
+    }
+
+    /** Adds what only the end of a link gives up. Needs neither the plugin nor the source. */
+    private void addEndFindings(
+            ConnectorDefinition link, ConnectorStatus status, LinkFindings findings) {
+        for (PromotedTopic it : promoted(link)) {
+            if (it.lag() > 0) {
+                findings.ofTopic(
+                        Kind.NOT_COPIED_BACK,
+                        it.topic(),
+                        "link '%s' has not copied all of topic '%s' back: %d offsets remain"
+                                .formatted(link.name(), it.topic(), it.lag()),
+                        it.lag());
+            }
+            if (!it.state().isWritable() && topics.find(link.tenant(), it.topic()) != null) {
+                findings.ofTopic(
+                        Kind.RETURNED_TOPIC,
+                        it.topic(),
+                        "link '%s' keeps forgotten producers out of topic '%s', which returns to the source"
+                                .formatted(link.name(), it.topic()),
+                        0);
+            }
+        }
+        if (status.state() == ConnectorStatus.State.RUNNING && !status.lastError().isEmpty()) {
+            findings.ofLink(
+                    Kind.LINK_PROBLEM,
+                    "link '%s' reports a problem (%s)".formatted(link.name(), status.lastError()));
+        }
     }
 
     /** A plugin that fails must not keep its other connectors from being deleted. */

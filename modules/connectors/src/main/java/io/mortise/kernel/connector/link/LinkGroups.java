@@ -46,8 +46,8 @@ import java.util.stream.Stream;
  * Such a group, or one with members, has moved here: its notes become "moved REMOTE-OFFSET", and no
  * task commits for it again until it is returned to the source.
  *
- * <p>Confined to the task's thread, except for {@link #states}, {@link #reading}, {@link #waiting}
- * and {@link #requestPass}.
+ * <p>Confined to the task's thread, except for {@link #states}, {@link #reading} and {@link
+ * #requestPass}.
  */
 final class LinkGroups {
     /** The maximum number of offsets that one task follows, in all groups together. */
@@ -75,7 +75,6 @@ final class LinkGroups {
     private long passNanos;
     private List<String> warnings = List.of();
     private volatile Map<String, GroupState> states = Map.of();
-    private volatile Map<String, String> waiting = Map.of();
 
     LinkGroups(TaskGroup tasks, TaskContext context, Links links, List<String> selected) {
         this.tasks = tasks;
@@ -93,11 +92,6 @@ final class LinkGroups {
     /** Returns the age of {@link #states}. */
     SourceReading reading() {
         return reading;
-    }
-
-    /** Returns, by topic, one group that lacks the source's offsets in it after the last pass. */
-    Map<String, String> waiting() {
-        return waiting;
     }
 
     List<String> warnings() {
@@ -208,7 +202,6 @@ final class LinkGroups {
         private final Set<String> moved = new HashSet<>();
         private final Map<String, GroupState> results = new HashMap<>();
         private final Map<String, Long> committed = new HashMap<>();
-        private final Map<String, String> behind = new HashMap<>();
         private final List<String> problems = new ArrayList<>();
 
         /** The groups for which {@link #problems} names deleted records. */
@@ -229,7 +222,7 @@ final class LinkGroups {
                 }
                 count += offsets.size();
                 if (count > MAX_OFFSETS) {
-                    omit(group, offsets, count - offsets.size() <= MAX_OFFSETS);
+                    omit(group, count - offsets.size() <= MAX_OFFSETS);
                 } else if (moved.contains(group)) {
                     leave(group, offsets);
                 } else {
@@ -244,20 +237,15 @@ final class LinkGroups {
             confirmed = committed;
             warnings = problems;
             states = results;
-            behind.values().removeIf(it -> results.get(it) == GroupState.MOVED);
-            waiting = behind;
         }
 
         /** Leaves out a group beyond the limit, which holds up the promotion of its topics. */
-        private void omit(String group, List<GroupOffset> offsets, boolean first) {
+        private void omit(String group, boolean first) {
             if (first) {
                 problems.add(
                         "group '%s' and later ones do not follow: a task keeps at most %d offsets"
                                 .formatted(group, MAX_OFFSETS));
                 unused.clear();
-            }
-            if (!moved.contains(group)) {
-                offsets.forEach(it -> behind.put(it.topic(), group));
             }
         }
 
@@ -321,7 +309,6 @@ final class LinkGroups {
                 }
                 if (deleted || offset < remote.offset()) {
                     results.put(group, GroupState.WAITING);
-                    behind.put(remote.topic(), group);
                 }
                 LongSummaryStatistics range = possibleOffsets(key).summaryStatistics();
                 range.accept(offset);
@@ -397,8 +384,6 @@ final class LinkGroups {
                         leave(group, remote.getOrDefault(group, List.of()));
                     } else {
                         postpone(group, e.refusal());
-                        planned.getOrDefault(group, List.of())
-                                .forEach(it -> behind.put(it.topic(), group));
                     }
                 }
             }

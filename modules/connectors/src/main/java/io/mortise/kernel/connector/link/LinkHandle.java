@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -121,17 +122,29 @@ final class LinkHandle implements AutoCloseable {
         return it -> SourceTopics.isAllowed(wanted, it);
     }
 
+    /** Returns the names of the topics that the link owns or has promoted. */
+    Set<String> topicNames() {
+        Set<String> names = new HashSet<>(linkedTopics().keySet());
+        names.addAll(Promotion.all(stored()).keySet());
+        return names;
+    }
+
+    /** Returns the names and prefixes of groups in the link's settings. */
+    List<String> groupPatterns() {
+        return PluginCall.call(group, () -> connector.groups(group.settings().connector()));
+    }
+
     /** Returns a filter for the groups in the link's settings. */
     Predicate<String> groups() {
-        List<String> selected =
-                PluginCall.call(group, () -> connector.groups(group.settings().connector()));
+        List<String> selected = groupPatterns();
         return it -> !selected.isEmpty() && SourceTopics.isAllowed(selected, it);
     }
 
     /** Returns the connection to the source. The calling thread needs the plugin's class loader. */
     LinkRemote remote() {
         if (remote == null) {
-            remote = connector.remote(new HostedTaskContext(group, 0, 0, ""));
+            String brokerId = TaskGroup.unchecked(group.backend()::brokerId);
+            remote = connector.remote(new HostedTaskContext(group, 0, 0, brokerId));
         }
         return remote;
     }
@@ -139,6 +152,11 @@ final class LinkHandle implements AutoCloseable {
     /** Sends a request from a thread of the plugin. */
     <T> T ask(Request<T> request) {
         return PluginCall.call(group, () -> request.send(remote()));
+    }
+
+    /** Throws unless the source answers a small request in time. */
+    void probe(long seconds) {
+        PluginCall.call(group, seconds, () -> remote().topics(_ -> false));
     }
 
     /** Describes the source's topics that the filter accepts, by name. */

@@ -19,8 +19,8 @@ public record LinkProgress(
      * The result for one topic.
      *
      * @param changed false if the topic had this state before
-     * @param lag the number of offsets that a forced promotion has left in the source, as last
-     *     known; -1 if that is unknown
+     * @param lag the number of offsets that a promotion has left in the source, as last known; -1
+     *     if that is unknown
      */
     public record TopicResult(String topic, PromotionState state, boolean changed, long lag) {}
 

@@ -4,8 +4,8 @@ package io.mortise.kernel.connector.link;
 
 import io.mortise.kernel.connector.ConnectorStatus;
 import io.mortise.kernel.connector.TaskGroup;
+import io.mortise.kernel.connector.link.LinkFinding.Kind;
 import io.mortise.kernel.connector.link.LinkProgress.TopicResult;
-import io.mortise.kernel.connector.link.Shortfall.Kind;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +33,6 @@ import java.util.stream.Collectors;
  * for. Blocks.
  */
 final class LinkReturn {
-    private static final int MAX_NAMED_TOPICS = 20;
-
     private final LinkHandle link;
     private final Links links;
     private final ConnectorStatus status;
@@ -47,7 +45,8 @@ final class LinkReturn {
     /** Those of {@link #marks} that have not returned yet. */
     private final List<Promotion> open;
 
-    private final ReturnNotes notes;
+    private final LinkFindings findings;
+    private final Set<String> notes = new LinkedHashSet<>();
 
     /** The topics of {@link #open} that still exist, by name. */
     private final Map<String, Topic> topics = new TreeMap<>();
@@ -58,32 +57,82 @@ final class LinkReturn {
             Links links,
             ConnectorStatus status,
             List<String> wanted,
-            boolean force) {
+            LinkFindings findings) {
         this.link = link;
         this.links = links;
         this.status = status;
+        this.findings = findings;
         this.linked = link.linkedTopics();
         Map<String, Promotion> all = Promotion.all(link.stored());
         linked.keySet().removeAll(all.keySet());
-        Set<String> known = new HashSet<>(linked.keySet());
-        known.addAll(all.keySet());
-        this.selected = link.selection(wanted, known, "linked or promoted");
+        this.selected = link.selection(wanted, link.topicNames(), "linked or promoted");
         this.marks = all.values().stream().filter(it -> selected.test(it.topic())).toList();
         this.open = marks.stream().filter(it -> it.state() != PromotionState.REVERTED).toList();
-        this.notes =
-                new ReturnNotes(
-                        force,
-                        open.stream().anyMatch(it -> it.state() == PromotionState.REVERTING));
     }
 
-    LinkProgress run() throws InterruptedException {
-        requireNoLocalOnlyRecords();
-        String waiting =
-                open.isEmpty() && linked.keySet().stream().noneMatch(selected) ? null : advance();
+    /** Finds what stands against the return now, and changes nothing. */
+    void check() throws InterruptedException {
+        checkLocalOnlyTopics();
+        if (hasWork()) {
+            checkTopics();
+            var groups = new GroupReturn(link, links, findings, notes, topics.keySet(), linked);
+            String unavailable = groups.load(selected, false);
+            if (unavailable != null) {
+                findings.ofLink(Kind.CANNOT_RETURN, unavailable);
+            }
+            checkGroups(groups);
+        }
+    }
+
+    /** Returns the findings that {@link #run} would have to accept now. */
+    List<LinkFinding> preview() throws InterruptedException {
+        check();
+        return toAccept();
+    }
+
+    private boolean hasWork() {
+        return !open.isEmpty() || linked.keySet().stream().anyMatch(selected);
+    }
+
+    private boolean isFenced() {
+        return open.stream().allMatch(it -> it.state() == PromotionState.REVERTING);
+    }
+
+    /** Refuses a return that is impossible, which no consent changes. */
+    private List<LinkFinding> toAccept() {
+        List<LinkFinding> all = findings.all();
+        for (LinkFinding it : all) {
+            if (it.kind() == Kind.CANNOT_RETURN) {
+                throw new RefusedException(Reason.INVALID_REQUEST, it.message());
+            }
+        }
+        return all.stream().filter(it -> !it.kind().isAwaited()).toList();
+    }
+
+    private void require(LinkConsent consent) {
+        try {
+            consent.require(link.name(), toAccept());
+        } catch (RefusedException e) {
+            if (open.stream().noneMatch(it -> it.state() == PromotionState.REVERTING)) {
+                throw e;
+            }
+            throw new RefusedException(
+                    e.refusal().reason(),
+                    e.refusal().message()
+                            + ". The topics stay read-only until you repeat the command, or"
+                            + " cancel it with 'mortise link promote'");
+        }
+    }
+
+    LinkProgress run(LinkConsent consent) throws InterruptedException {
+        checkLocalOnlyTopics();
+        String waiting = hasWork() ? advance(consent) : null;
+        require(consent);
         if (waiting != null) {
             return LinkProgress.waitingFor(waiting);
         }
-        if (marks.isEmpty() && notes.all().isEmpty()) {
+        findings.all().forEach(it -> notes.add(it.message()));
+        if (marks.isEmpty() && notes.isEmpty()) {
             notes.add("no topic is promoted, and the source has the offsets of all groups");
         }
         return LinkProgress.done(
@@ -96,28 +145,38 @@ final class LinkReturn {
                                                 open.contains(it),
                                                 0))
                         .toList(),
-                notes.all());
+                List.copyOf(notes));
     }
 
     /** Takes the next steps, and returns what it must wait for, or null once all has returned. */
-    private @Nullable String advance() throws InterruptedException {
-        requireSource();
-        requireNoLoss();
-        boolean fenced = open.stream().allMatch(it -> it.state() == PromotionState.REVERTING);
+    private @Nullable String advance(LinkConsent consent) throws InterruptedException {
+        checkTopics();
+        boolean fenced = isFenced();
+        if (fenced || findings.hasAny(Kind.CANNOT_RETURN)) {
+            require(consent);
+        }
         String waiting = fenced ? uncopied() : null;
         if (waiting != null) {
             return waiting;
         }
-        var groups = new GroupReturn(link, links, notes, topics.keySet(), linked);
-        waiting = groups.load(selected, fenced);
+        var groups = new GroupReturn(link, links, findings, notes, topics.keySet(), linked);
+        waiting =
+                links.imports() == null && consent.isForced()
+                        ? null
+                        : groups.load(selected, fenced);
+        for (LinkFinding it : findings.all()) {
+            if (waiting == null && it.kind().isAwaited()) {
+                waiting = it.describe();
+            }
+        }
         if (waiting == null && fenced && groups.readsLinkedTopics()) {
             waiting = findMovedGroups();
         }
         if (waiting != null) {
             return waiting;
         }
-        requireProcessed(groups);
-        groups.plan();
+        checkGroups(groups);
+        require(consent);
         if (!fenced) {
             link.change(store -> mark(store, this::fence, Map.of()));
             return "the topics are read-only, and their last records are being copied back";
@@ -143,12 +202,14 @@ final class LinkReturn {
                 : fenced.withDelay(Long.parseLong(local.config(HeldMessages.DELAY_CONFIG)));
     }
 
-    private void requireSource() {
+    private void checkTopics() throws InterruptedException {
         if (status.state() == ConnectorStatus.State.PAUSED
                 || status.state() == ConnectorStatus.State.FAILED) {
-            throw notes.refusal(
+            findings.ofLink(
+                    Kind.CANNOT_RETURN,
                     "link '%s' is %s, so it cannot copy back"
                             .formatted(link.name(), status.state()));
+            return;
         }
         Set<String> names = open.stream().map(Promotion::topic).collect(Collectors.toSet());
         Map<String, String> stored = link.stored();
@@ -161,11 +222,25 @@ final class LinkReturn {
             }
             String obstacle =
                     PromotedTopics.obstacle(mark, local, source.get(mark.topic()), stored);
-            if (obstacle != null) {
-                throw notes.refusal(
-                        "topic '%s' cannot return: %s".formatted(mark.topic(), obstacle));
+            if (obstacle == null) {
+                topics.put(mark.topic(), local);
+            } else {
+                findings.ofTopic(
+                        Kind.CANNOT_RETURN,
+                        mark.topic(),
+                        "topic '%s' cannot return: %s".formatted(mark.topic(), obstacle),
+                        0);
             }
-            topics.put(mark.topic(), local);
+        }
+        checkRecords();
+    }
+
+    /** Plans the offsets. Missing rights are looked for before the topics become read-only. */
+    private void checkGroups(GroupReturn groups) {
+        checkProcessed(groups);
+        groups.plan();
+        if (!isFenced()) {
+            LinkCheck.addMissingRights(link, topics.keySet(), groups.planned(), findings);
         }
     }
 
@@ -177,70 +252,65 @@ final class LinkReturn {
                     "topic '%s' was deleted here, so the link copies the source's again"
                             .formatted(topic));
         } else {
-            notes.unlessForced(
-                    "topic '%s' was deleted here and created again".formatted(topic),
-                    "the new topic stays here as it is, and none of its records return");
+            findings.ofTopic(
+                    Kind.TOPIC_ONLY_HERE,
+                    topic,
+                    "topic '%s' was deleted here and created again, so none of its records return"
+                            .formatted(topic),
+                    0);
         }
     }
 
     /**
-     * Refuses to leave behind a topic that began here, such as a new dead letter topic. One that
-     * the request does not select is only noted.
+     * Finds the topics that began here, such as a new dead letter topic. One that the request does
+     * not select is only noted.
      */
-    private void requireNoLocalOnlyRecords() throws InterruptedException {
-        List<String> requested = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+    private void checkLocalOnlyTopics() throws InterruptedException {
         for (Topic topic : link.localOnlyTopics()) {
-            if (hasMessages(topic)) {
-                (selected.test(topic.name()) ? requested : others).add(topic.name());
+            long count = countMessages(topic);
+            String message =
+                    "topic '%s' was not copied from the source, so its records stay here: %d"
+                            .formatted(topic.name(), count);
+            if (count > 0 && selected.test(topic.name())) {
+                findings.ofTopic(Kind.TOPIC_ONLY_HERE, topic.name(), message, count);
+            } else if (count > 0) {
+                notes.add(message);
             }
-        }
-        if (!requested.isEmpty()) {
-            notes.unlessForced(describeLocalOnly(requested), "those records stay here");
-        }
-        if (!others.isEmpty()) {
-            notes.add(describeLocalOnly(others));
         }
     }
 
-    private boolean hasMessages(Topic topic) throws InterruptedException {
+    private long countMessages(Topic topic) throws InterruptedException {
         TaskGroup.await(topic.opened());
+        long count = links.heldCount(topic);
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = LinkTopics.partition(topic, i);
-            if (partition.logEndOffset() > partition.logStartOffset()) {
-                return true;
-            }
+            count += partition.logEndOffset() - partition.logStartOffset();
         }
-        return links.heldCount(topic) > 0;
+        return count;
     }
 
-    private static String describeLocalOnly(List<String> names) {
-        int unnamed = names.size() - MAX_NAMED_TOPICS;
-        return "the link selects topics that it has not copied from the source, and does not copy"
-                + " their records back: "
-                + names.stream()
-                        .limit(MAX_NAMED_TOPICS)
-                        .collect(Collectors.joining("', '", "'", "'"))
-                + (unnamed > 0 ? " and " + unnamed + " more" : "");
-    }
-
-    private void requireNoLoss() throws InterruptedException {
+    private void checkRecords() throws InterruptedException {
         Map<String, String> stored = link.stored();
         for (Topic topic : topics.values()) {
             long held = links.heldCount(topic);
             if (held > 0) {
-                notes.unlessForced(
-                        "topic '%s' has delayed or uncommitted messages that are not in its log yet: %d. See 'mortise delayed list'"
+                findings.ofTopic(
+                        Kind.HELD_MESSAGES,
+                        topic.name(),
+                        "topic '%s' would return without delayed or uncommitted messages that are not in its log yet: %d"
                                 .formatted(topic.name(), held),
-                        "the topic returns without them");
+                        held);
             }
             for (int i = 0; i < topic.partitionCount(); i++) {
                 long stray = PromotedPosition.of(stored, topic.name(), i).stray();
                 if (stray >= 0) {
-                    notes.unlessForced(
-                            "partition %s-%d has records of another producer in the source, from offset %d"
+                    findings.ofPartition(
+                            Kind.OTHER_PRODUCER,
+                            topic.name(),
+                            i,
+                            "partition %s-%d has records of another producer in the source, from offset %d, so groups resume there at the latest, and may repeat records"
                                     .formatted(topic.name(), i, stray),
-                            "groups resume there at the latest, and may repeat records");
+                            0);
                 }
             }
         }
@@ -258,28 +328,37 @@ final class LinkReturn {
     }
 
     private void judge(Shortfall shortfall) {
-        String problem = shortfall.describe();
         switch (shortfall.kind()) {
-            case EXPIRED, SKIPPED -> notes.unlessForced(problem, "the topic returns without them");
-            case COMPACTED ->
-                    notes.unlessForced(problem, "deleted keys may keep their values in the source");
-            case REFUSED ->
-                    notes.unlessForced(problem, "the records that the source refuses are left out");
-            case BLOCKED, TRUNCATED -> throw notes.refusal(problem);
-            case PURGED -> {} // See requireProcessed.
+            case EXPIRED -> add(Kind.DELETED_HERE, shortfall);
+            case COMPACTED -> add(Kind.COMPACTED_HERE, shortfall);
+            // One kind, so that the consent to a refused record still holds once it is left out.
+            case REFUSED, SKIPPED -> add(Kind.REFUSED_RECORDS, shortfall);
+            case BLOCKED, TRUNCATED -> add(Kind.CANNOT_RETURN, shortfall);
+            case PURGED -> {} // See checkProcessed.
         }
     }
 
+    private void add(Kind kind, Shortfall shortfall) {
+        String key = shortfall.partition();
+        int dash = key.lastIndexOf('-');
+        findings.ofPartition(
+                kind,
+                key.substring(0, dash),
+                Integer.parseInt(key.substring(dash + 1)),
+                shortfall.describe(),
+                0);
+    }
+
     /** Accepts the deletion of records that all groups have processed, as Kafka Streams does it. */
-    private void requireProcessed(GroupReturn groups) {
+    private void checkProcessed(GroupReturn groups) {
         for (Shortfall it : shortfalls(link.stored())) {
-            if (it.kind() != Kind.PURGED) {
+            if (it.kind() != Shortfall.Kind.PURGED) {
                 continue;
             }
             if (groups.haveProcessed(it.partition(), it.offset() + it.count())) {
                 notes.add(it.describe() + "; the link's groups are past them");
             } else {
-                notes.unlessForced(it.describe(), "the topic returns without them");
+                add(Kind.DELETED_HERE, it);
             }
         }
     }
@@ -294,10 +373,10 @@ final class LinkReturn {
             }
         }
         Map<String, String> stored = link.stored();
-        if (notes.isForced()
-                && !open.stream().allMatch(Promotion::skips)
-                && shortfalls(stored).stream().anyMatch(it -> it.kind() == Kind.REFUSED)) {
-            link.change(store -> mark(store, Promotion::skipping, Map.of()));
+        if (open.stream().anyMatch(it -> !it.equals(skipRefused(it)))
+                && shortfalls(stored).stream()
+                        .anyMatch(it -> it.kind() == Shortfall.Kind.REFUSED)) {
+            link.change(store -> mark(store, this::skipRefused, Map.of()));
             return "the records that the source refuses are being left out";
         }
         for (Topic topic : topics.values()) {
@@ -313,8 +392,13 @@ final class LinkReturn {
             }
         }
         // The last batch may have found a loss, or a message was held before the fence.
-        requireNoLoss();
+        checkRecords();
         return null;
+    }
+
+    /** Leaves out refused records only in a topic for which the request has accepted that. */
+    private Promotion skipRefused(Promotion mark) {
+        return findings.has(Kind.REFUSED_RECORDS, mark.topic()) ? mark.skipping() : mark;
     }
 
     /** Lets the tasks notice the latest local commits. Returns why they cannot, or null. */

@@ -47,6 +47,10 @@ public final class LinkVerification {
     private final Clock clock;
     private final List<TopicReport> topics = new CopyOnWriteArrayList<>();
     private final AtomicLong read = new AtomicLong();
+
+    /** The partitions that were found equal, although the link may have missed tombstones. */
+    private final List<Partition> cleared = new ArrayList<>();
+
     private volatile Outcome outcome = new Outcome(State.RUNNING, "");
     private volatile long askedNanos;
     private volatile boolean cancelled;
@@ -117,6 +121,10 @@ public final class LinkVerification {
     private void run(List<String> wanted) {
         try (link) {
             String difference = compareAll(wanted);
+            if (!cleared.isEmpty()) {
+                requireWanted();
+                link.change(store -> store.write(SourceTombstones.clear(store.all(), cleared)));
+            }
             outcome =
                     difference == null
                             ? new Outcome(State.EQUAL, "")
@@ -141,6 +149,9 @@ public final class LinkVerification {
         link.remote()
                 .topics(it -> SourceTopics.isAllowed(wanted, it))
                 .forEach(it -> names.add(it.name()));
+        Map<String, String> unreadable =
+                link.remote().unreadableTopics(it -> SourceTopics.isAllowed(wanted, it));
+        names.addAll(unreadable.keySet());
         names.removeIf(link.selection(wanted, names, "linked").negate());
         List<String> differences = new ArrayList<>();
         for (String name : names) {
@@ -151,7 +162,8 @@ public final class LinkVerification {
             }
             String difference =
                     local == null
-                            ? "topic '%s' has no copy here".formatted(name)
+                            ? unreadable.getOrDefault(
+                                    name, "topic '%s' has no copy here".formatted(name))
                             : compare(local, mark != null);
             if (difference != null) {
                 differences.add(difference);
@@ -195,6 +207,10 @@ public final class LinkVerification {
             if (difference != null) {
                 return "partition %s-%d: %s".formatted(local.name(), i, difference);
             }
+            boolean decidable =
+                    !promoted
+                            && SourceTombstones.isDecidable(
+                                    stored, partition, ends[i] >= range.end(), clock.wallMillis());
             var comparison =
                     new PartitionComparison(
                             new SourceSide(local.name(), i, range.start()),
@@ -208,6 +224,9 @@ public final class LinkVerification {
             } catch (PartitionComparison.DifferenceException e) {
                 return "partition %s-%d, %s".formatted(local.name(), i, e.getMessage());
             }
+            if (decidable) {
+                cleared.add(partition);
+            }
             sum =
                     new TopicReport(
                             local.name(),
@@ -218,7 +237,10 @@ public final class LinkVerification {
                                             0,
                                             Math.min(range.start(), ends[i])
                                                     - partition.logStartOffset()),
-                            sum.lag + (promoted ? 0 : Math.max(0, range.end() - ends[i])));
+                            sum.lag
+                                    + (promoted
+                                            ? 0
+                                            : Math.max(0, range.highWatermark() - ends[i])));
         }
         topics.add(sum);
         return null;

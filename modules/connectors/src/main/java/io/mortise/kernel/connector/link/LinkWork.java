@@ -58,6 +58,7 @@ final class LinkWork implements LinkTasks.Copy {
     private final Links links;
     private final SourceReading ends;
     private final SourceTombstones tombstones = new SourceTombstones();
+    private final OpenTransactions transactions = new OpenTransactions();
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
     private volatile Map<String, LinkedLog> logs = Map.of();
@@ -168,6 +169,9 @@ final class LinkWork implements LinkTasks.Copy {
                 }
             }
         }
+        warnings.addAll(
+                transactions.refresh(
+                        pairs.stream().map(LinkTopics.Pair::remote).toList(), nanoTime()));
         logs = resumed;
         ends.succeeded();
         topicWarnings = warnings;
@@ -226,7 +230,7 @@ final class LinkWork implements LinkTasks.Copy {
                         partition,
                         context.connector(),
                         end,
-                        remote.end(),
+                        remote.highWatermark(),
                         checkpoint,
                         known != null);
         thread.call(() -> followStart(log, remote.start()));
@@ -266,7 +270,7 @@ final class LinkWork implements LinkTasks.Copy {
 
     private void copy() throws Exception {
         long beforeNanos = nanoTime();
-        List<SourceRecord> records = thread.poll(task::poll);
+        List<SourceRecord> records = thread.call(task::poll);
         List<Span> spans = thread.call(task::spans);
         group.checkAuthor();
         thread.call(() -> write(records, spans));

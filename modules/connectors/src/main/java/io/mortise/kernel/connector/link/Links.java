@@ -9,6 +9,7 @@ import io.mortise.kernel.connector.TaskThread;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
@@ -40,6 +41,8 @@ import java.util.stream.Stream;
  */
 public final class Links implements LinkTasks {
     private static final long SYNC_SECONDS = 30;
+    private static final int LOAD_ATTEMPTS = 100;
+    private static final long LOAD_PAUSE_MILLIS = 100;
 
     private final Supplier<@Nullable ConsumerGroupImports> imports;
     private final Function<Topic, CompletionStage<Long>> heldCounts;
@@ -90,7 +93,7 @@ public final class Links implements LinkTasks {
         return imports.get();
     }
 
-    /** Calls {@link ConsumerGroupImports#exportOffsets}, and blocks. */
+    /** Calls {@link ConsumerGroupImports#exportOffsets}, and waits a while for groups to load. */
     List<ExportedGroup> localGroups(TenantId tenant, Set<String> topics, boolean stable)
             throws InterruptedException {
         ConsumerGroupImports local = imports();
@@ -98,7 +101,16 @@ public final class Links implements LinkTasks {
             throw new RefusedException(
                     Reason.NOT_READY, "protocol-kafka, which has the groups, is not running");
         }
-        return TaskGroup.await(local.exportOffsets(tenant, topics, stable));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return TaskGroup.await(local.exportOffsets(tenant, topics, stable));
+            } catch (RefusedException e) {
+                if (attempt == LOAD_ATTEMPTS || e.refusal().remedy() != Remedy.RETRY_LATER) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(LOAD_PAUSE_MILLIS);
+            }
+        }
     }
 
     Registration add(String link, LinkGroups groups) {
@@ -133,14 +145,6 @@ public final class Links implements LinkTasks {
      */
     public boolean knowsGroups(String link, int taskCount) {
         return tasks(link).filter(it -> it.reading().isCurrent()).count() >= Math.max(1, taskCount);
-    }
-
-    /** Returns a group that lacks the source's offsets in a topic, or null. */
-    @Nullable String waitingGroup(String link, String topic) {
-        return tasks(link)
-                .flatMap(it -> Stream.ofNullable(it.waiting().get(topic)))
-                .findAny()
-                .orElse(null);
     }
 
     /**

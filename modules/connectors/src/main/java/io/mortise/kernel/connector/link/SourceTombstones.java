@@ -21,7 +21,7 @@ import java.util.TreeSet;
 final class SourceTombstones {
     static final String DOUBT =
             "the link was behind for longer than delete.retention.ms, and may have missed"
-                    + " tombstones. Check the copy with 'mortise link verify'";
+                    + " tombstones";
 
     private static final String KEY_PREFIX = "read:";
     private static final int STORES_PER_RETENTION = 16;
@@ -35,9 +35,38 @@ final class SourceTombstones {
     /** The partitions about which a doubt has arisen since the task started. */
     private final NavigableSet<String> doubted = new TreeSet<>();
 
-    /** Returns true if the link has ever had a doubt about a copy. */
+    /** Returns true if the link has a doubt about a copy that no verification has cleared. */
     static boolean isInDoubt(Map<String, String> stored, Partition partition) {
         return new Watch(partition, stored, 0).inDoubt;
+    }
+
+    /**
+     * Returns true if a verification that begins now and finds no difference clears a doubt. That
+     * requires that the link is no longer so far behind that it could miss further tombstones.
+     *
+     * @param atEnd true if the copy has all records of the source
+     */
+    static boolean isDecidable(
+            Map<String, String> stored, Partition partition, boolean atEnd, long nowMillis) {
+        var watch = new Watch(partition, stored, nowMillis);
+        long retentionMillis = Long.parseLong(partition.topic().config("delete.retention.ms"));
+        return watch.inDoubt
+                && (atEnd
+                        || nowMillis - watch.sinceMillis
+                                < Math.max(MIN_RETENTION_MILLIS, retentionMillis));
+    }
+
+    /** Returns the changes that clear the doubts about partitions. No task may be running. */
+    static Map<String, String> clear(Map<String, String> stored, List<Partition> partitions) {
+        Map<String, String> changes = new HashMap<>();
+        for (Partition partition : partitions) {
+            var watch = new Watch(partition, stored, 0);
+            if (watch.inDoubt) {
+                watch.inDoubt = false;
+                watch.store(changes);
+            }
+        }
+        return changes;
     }
 
     /**
@@ -108,7 +137,13 @@ final class SourceTombstones {
             return List.of();
         }
         String others = doubted.size() == 1 ? "" : " and " + (doubted.size() - 1) + " more";
-        return List.of("partition " + doubted.first() + others + ": " + DOUBT);
+        return List.of(
+                "partition "
+                        + doubted.first()
+                        + others
+                        + ": "
+                        + DOUBT
+                        + ". Check the copy with 'mortise link verify'");
     }
 
     /** One partition. The stored form is "LOCAL-ID SINCE IN-DOUBT". */

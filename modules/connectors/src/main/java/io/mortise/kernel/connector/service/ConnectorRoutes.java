@@ -20,7 +20,7 @@ import io.mortise.kernel.connector.SampleRecord;
 import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.connector.link.LinkControl;
 import io.mortise.kernel.connector.link.LinkControl.PromotedTopic;
-import io.mortise.kernel.connector.link.LinkLoss;
+import io.mortise.kernel.connector.link.LinkFinding;
 import io.mortise.kernel.connector.link.LinkProgress;
 import io.mortise.kernel.connector.link.Links;
 import io.mortise.kernel.connector.link.PromotionState;
@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 /** The {@code /connectors} routes. Secrets are accepted in requests but never returned. */
 final class ConnectorRoutes {
     private static final int DEFAULT_TRIAL_RECORDS = 5;
+    private static final LinkProgress PREVIEWED = new LinkProgress(false, "", List.of(), List.of());
 
     private final ConnectorRuntime connectors;
     private final Topics topics;
@@ -143,6 +144,7 @@ final class ConnectorRoutes {
         routes.altering(router, "POST", one + "/verification", routes.limited(routes::verify));
         router.route(
                 "GET", one + "/verification", describe, routes.inNamedTenant(routes::verification));
+        routes.altering(router, "POST", one + "/check", routes.limited(routes::check));
         routes.altering(router, "POST", one + "/promote", routes.limited(routes::promote));
         routes.altering(router, "POST", one + "/revert", routes.limited(routes::revert));
         routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
@@ -386,31 +388,37 @@ final class ConnectorRoutes {
 
     private Object remove(AdminCall call, Guard guard) {
         ConnectorDefinition connector = existing(call.variable("name"));
-        var deletion = new LinkGuard(guard);
-        if (guard.isPreview() || guard.isConfirmation()) {
-            LinkLoss ofLink = links.lossByDeletion(connector);
-            List<String> findings = new ArrayList<>(ofLink.findings());
-            findings.add(
-                    "connector '%s' of %s loses its positions"
-                            .formatted(connector.name(), connector.plugin()));
-            deletion.admit(new LinkLoss(ofLink.lags(), findings));
-        } else if (guard.isForced()) {
-            deletion.admit(lossIfKnown(connector));
+        boolean guarded = guard.isPreview() || guard.isConfirmation();
+        var deletion = new LinkGuard(guard, guarded ? consequences(connector) : List.of());
+        List<LinkFinding> findings =
+                guard.isForced() && !guarded
+                        ? findingsIfKnown(connector)
+                        : links.previewDeletion(connector, false);
+        if (guard.isPreview()) {
+            deletion.admit(findings);
         } else {
-            links.requireDispensable(connector);
-        }
-        if (!guard.isPreview()) {
+            deletion.consent().require(connector.name(), findings);
             connectors.remove(connector.name()).toCompletableFuture().join();
         }
         return deletion.answer(Map.of());
     }
 
+    private List<String> consequences(ConnectorDefinition connector) {
+        return List.of(
+                links.linkedTopics(connector).isEmpty()
+                        ? "connector '%s' of %s loses its positions"
+                                .formatted(connector.name(), connector.plugin())
+                        : "the topics of link '%s' stop following their source, and can never be linked again"
+                                .formatted(connector.name()));
+    }
+
     /** Force also deletes a link whose state cannot be read. */
-    private LinkLoss lossIfKnown(ConnectorDefinition link) {
+    private List<LinkFinding> findingsIfKnown(ConnectorDefinition link) {
         try {
-            return links.lossByDeletion(link);
+            return links.previewDeletion(link, true);
         } catch (RefusedException unknown) {
-            return new LinkLoss(Map.of(), List.of("the loss is unknown: " + unknown.getMessage()));
+            String message = "the loss is unknown: " + unknown.getMessage();
+            return List.of(new LinkFinding(LinkFinding.Kind.SOURCE_UNKNOWN, "", "", message, 0, 0));
         }
     }
 
@@ -455,7 +463,8 @@ final class ConnectorRoutes {
 
     private Object sync(AdminCall call) {
         String name = call.variable("name");
-        links.links().sync(name, connectors.status(name).tasks().size());
+        List<String> groups = call.optionalBody("groups").texts("groups");
+        links.sync(groups.isEmpty() ? existing(name) : judgedLink(call), groups);
         return row(name);
     }
 
@@ -488,37 +497,55 @@ final class ConnectorRoutes {
         return links.verification(existing(call.variable("name")).name());
     }
 
+    private Object check(AdminCall call) {
+        List<LinkFinding> findings =
+                links.check(judgedLink(call), call.optionalBody("topics").texts("topics"));
+        return Map.of("findings", findings.stream().map(ConnectorRoutes::findingRow).toList());
+    }
+
+    private static Map<String, Object> findingRow(LinkFinding finding) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("kind", finding.kind());
+        row.put("topic", finding.topic());
+        row.put("group", finding.group());
+        row.put("message", finding.message());
+        row.put("remedy", finding.kind().remedy());
+        row.put("records", finding.records());
+        row.put("stops", finding.kind().stops());
+        row.put("awaited", finding.kind().isAwaited());
+        return row;
+    }
+
     private Object promote(AdminCall call) {
         call.query();
         ConnectorDefinition link = judgedLink(call);
         AdminCall.Body body = call.optionalBody(Guard.members("topics", "force", "reverse"));
         Guard guard = Guard.of(body);
-        var promotion = new LinkGuard(guard);
-        if (!guard.isForced() && (guard.isPreview() || guard.isConfirmation())) {
-            throw AdminCall.invalid(
-                    "only a promotion with 'force' can lose records, and has a preview");
-        } else if (guard.isPreview()) {
-            promotion.admit(links.previewPromotion(link, body.texts("topics")));
-            return promotion.answer(new LinkProgress(false, "", List.of(), List.of()));
+        var promotion = new LinkGuard(guard, List.of());
+        List<String> wanted = body.texts("topics");
+        boolean reverse = body.flag("reverse");
+        if (guard.isPreview()) {
+            promotion.admit(links.previewPromotion(link, wanted, reverse, guard.isForced()));
+            return promotion.answer(PREVIEWED);
         }
-        if (body.flag("reverse")) {
+        if (reverse) {
             adoptCopyBack(call, link);
         }
-        return promotion.answer(
-                links.promote(
-                        link,
-                        body.texts("topics"),
-                        guard.isForced(),
-                        body.flag("reverse"),
-                        promotion::admit));
+        return promotion.answer(links.promote(link, wanted, reverse, promotion.consent()));
     }
 
     private Object revert(AdminCall call) {
         call.query();
         ConnectorDefinition link = judgedLink(call);
-        AdminCall.Body body = call.optionalBody("topics", "force");
+        AdminCall.Body body = call.optionalBody(Guard.members("topics", "force"));
+        Guard guard = Guard.of(body);
+        var reversal = new LinkGuard(guard, List.of());
+        if (guard.isPreview()) {
+            reversal.admit(links.previewReturn(link, body.texts("topics")));
+            return reversal.answer(PREVIEWED);
+        }
         adoptCopyBack(call, link);
-        return links.revert(link, body.texts("topics"), body.flag("force"));
+        return reversal.answer(links.revert(link, body.texts("topics"), reversal.consent()));
     }
 
     /**

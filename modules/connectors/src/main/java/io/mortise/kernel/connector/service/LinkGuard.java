@@ -4,37 +4,47 @@ package io.mortise.kernel.connector.service;
 
 import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Loss;
-import io.mortise.kernel.connector.link.LinkLoss;
+import io.mortise.kernel.connector.link.LinkConsent;
+import io.mortise.kernel.connector.link.LinkFinding;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Applies the guard to one request that promotes or ends a link. Not thread-safe. */
+/** Applies the guard to one request that promotes, reverts or ends a link. Not thread-safe. */
 final class LinkGuard {
     private final Guard guard;
+    private final List<Loss> constant;
     private Loss loss = Loss.NONE;
 
-    LinkGuard(Guard guard) {
+    /**
+     * Creates the guard of a request.
+     *
+     * @param consequences what the request gives up in any case, which never refuses it
+     */
+    LinkGuard(Guard guard, List<String> consequences) {
         this.guard = guard;
+        this.constant = consequences.stream().map(Loss::finding).toList();
+    }
+
+    LinkConsent consent() {
+        return new LinkConsent(guard.isForced(), guard.isConfirmation(), this::admit);
     }
 
     /** Records a loss. Refuses a confirmation if that is more than its preview showed. */
-    void admit(LinkLoss found) {
-        List<Loss> losses = new ArrayList<>();
-        found.findings().forEach(it -> losses.add(Loss.finding(it)));
-        found.lags().forEach((topic, lag) -> losses.add(ofLag(topic, lag)));
-        loss = Loss.sum(losses);
+    void admit(List<LinkFinding> findings) {
+        loss =
+                Loss.sum(
+                        Stream.concat(findings.stream().map(LinkGuard::loss), constant.stream())
+                                .toList());
         guard.admit(loss);
     }
 
-    private static Loss ofLag(String topic, long lag) {
-        if (lag < 0) {
-            return Loss.finding(
-                    "an unknown number of records of topic '" + topic + "' are not copied");
-        }
-        String finding =
-                "%d records of topic '%s' are not copied, as last known".formatted(lag, topic);
-        return new Loss(lag, 0, List.of(finding), List.of(Loss.mark(topic, lag)));
+    private static Loss loss(LinkFinding finding) {
+        return new Loss(
+                finding.records(),
+                0,
+                List.of(finding.message()),
+                List.of(Loss.mark(finding.subject(), finding.extent())));
     }
 
     /** Returns a route's own answer together with the recorded loss. */

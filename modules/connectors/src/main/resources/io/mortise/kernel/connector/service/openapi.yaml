@@ -137,9 +137,9 @@ paths:
       x-preview: deleteConnectorWithPreview
       tags: [connectors]
       summary: Delete a connector
-      description: Needs `delete` on the connector. A link is refused while its deletion could lose records.
+      description: Needs `delete` on the connector. A link is refused while its check has a finding that stops the deletion.
       parameters:
-        - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
+        - {name: force, in: query, schema: {type: boolean}, description: "Deletes a link despite the findings of its check"}
       responses:
         '200': {$ref: '#/components/responses/Deletion'}
         default: {$ref: '#/components/responses/Refused'}
@@ -158,7 +158,7 @@ paths:
             schema:
               type: object
               properties:
-                force: {type: boolean, description: "Deletes a link that is behind, reports a problem, or has reverted topics"}
+                force: {type: boolean, description: "Deletes a link despite the findings of its check"}
                 preview: {$ref: '#/components/schemas/Preview'}
                 bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
@@ -242,7 +242,15 @@ paths:
       x-discards: never
       tags: [connectors]
       summary: Copy the offsets of a link's groups now
-      description: Needs `alter` on the connector, which must be a running link.
+      description: Needs `alter` on the connector, which must be a running link; with `groups` also the rights to its topics and groups.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                groups: {type: array, items: {type: string}, description: The request is refused unless these groups could now move without skipping or repeating records}
+              additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/Connector'}
         default: {$ref: '#/components/responses/Refused'}
@@ -275,6 +283,50 @@ paths:
         '200': {$ref: '#/components/responses/LinkVerification'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /connectors/{name}/check:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
+    post:
+      operationId: checkLink
+      x-discards: never
+      tags: [connectors]
+      summary: List what a promotion, return or deletion of a link would leave behind
+      description: Needs `alter` on the connector, and the rights to its topics and groups. Watches the source for 2 s.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
+              additionalProperties: false
+      responses:
+        '200':
+          description: The findings, at most one of each kind for a topic and group
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [findings]
+                properties:
+                  findings:
+                    type: array
+                    items:
+                      type: object
+                      required: [kind, topic, group, message, remedy, records, stops, awaited]
+                      properties:
+                        kind: {type: string, description: 'Such as PRODUCERS or GROUP_NOT_LINKED. Further kinds may be added'}
+                        topic: {type: string, description: Empty if the finding is not about one topic}
+                        group: {type: string, description: Empty if the finding is not about one group}
+                        message: {type: string}
+                        remedy: {type: string}
+                        records: {type: integer, format: int64, description: The offsets or messages that are known to stay behind}
+                        stops:
+                          type: array
+                          description: The commands that do not go on. REVERSE is a promotion with `reverse`, which PROMOTE stops too
+                          items: {type: string, x-extensible-enum: [SYNC, PROMOTE, REVERSE, REVERT, DELETE]}
+                        awaited: {type: boolean, description: True if a promotion or return waits for the finding to end instead of being refused}
+        default: {$ref: '#/components/responses/Refused'}
+
   /connectors/{name}/promote:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
@@ -290,7 +342,7 @@ paths:
               type: object
               properties:
                 topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
-                force: {type: boolean, description: "Promotes the copy as it is, without the source"}
+                force: {type: boolean, description: "Promotes the copy as it is, despite any finding, and also without the source"}
                 reverse: {type: boolean, description: Copies new records back to the source}
                 preview: {$ref: '#/components/schemas/Preview'}
                 bounds: {$ref: '#/components/schemas/Bounds'}
@@ -303,7 +355,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/owningTenant'}]
     post:
       operationId: revertLink
-      x-discards: unguarded
+      x-discards: guarded
       tags: [connectors]
       summary: Return a link's promoted topics and moved groups to the source
       description: Needs the same rights as a promotion with `reverse`. Repeat the request until it is `done`.
@@ -315,6 +367,8 @@ paths:
               properties:
                 topics: {type: array, items: {type: string}, description: 'Names, and prefixes that end in *. All by default'}
                 force: {type: boolean, description: "Also if groups must repeat records, or some records cannot return"}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/LinkProgress'}
@@ -548,7 +602,7 @@ components:
                     topic: {type: string}
                     state: {type: string, enum: [PROMOTED, REVERSED, REVERTING, REVERTED]}
                     changed: {type: boolean}
-                    lag: {type: integer, format: int64, description: "The last known lag of a forced promotion, or -1"}
+                    lag: {type: integer, format: int64, description: "The offsets that a promotion has left in the source, as last known, or -1"}
     LinkVerification:
       description: The verification
       content:

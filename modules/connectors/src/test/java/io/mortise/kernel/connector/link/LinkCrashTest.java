@@ -42,6 +42,8 @@ import java.util.stream.Stream;
 
 /** Interrupts a promotion and the copying back at the moments that real crashes rarely hit. */
 class LinkCrashTest {
+    private static final LinkConsent FORCE = new LinkConsent(true, false, _ -> {});
+
     private final Source source = new Source();
     private final ConnectorDefinition link = ConnectorNode.definition("l", List.of(), Map.of());
 
@@ -195,7 +197,7 @@ class LinkCrashTest {
     void aCommitWithoutAnAnswerRepeatsAndLosesNothing(boolean takesEffect) throws Exception {
         try (var node = new ConnectorNode()) {
             start(node);
-            node.links.promote(link, List.of(), true, true, _ -> {});
+            node.links.promote(link, List.of(), true, FORCE);
             node.append("t", 0, "a");
             awaitCopiedBack(node);
             source.failingCommit = takesEffect;
@@ -225,7 +227,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             ConnectorNode.done(node.runtime.pause("l", true));
-            node.links.promote(link, List.of(), true, false, _ -> {});
+            node.links.promote(link, List.of(), false, FORCE);
             Topic topic = node.topics.find(link.tenant(), "t");
             // This is the state between the two steps of a promotion.
             ConnectorNode.done(node.topics.configureLinked(topic.id(), Map.of(), "l"));
@@ -241,12 +243,14 @@ class LinkCrashTest {
     void aLinkWithRecordsToCopyBackIsKeptAlsoWithoutItsPlugin() throws Exception {
         try (var node = new ConnectorNode()) {
             Registration plugin = start(node);
-            node.links.promote(link, List.of(), true, true, _ -> {});
+            node.links.promote(link, List.of(), true, FORCE);
             plugin.close();
             node.append("t", 0, "a");
 
-            assertThatThrownBy(() -> node.links.requireDispensable(link))
-                    .hasMessageContaining("has not copied all of topic 't' back");
+            assertThat(node.links.previewDeletion(link, false))
+                    .map(LinkFinding::message)
+                    .containsExactly(
+                            "link 'l' has not copied all of topic 't' back: 1 offsets remain");
         }
     }
 
@@ -257,13 +261,13 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             LinkControl control = node.links;
-            control.promote(link, List.of(), true, true, _ -> {});
+            control.promote(link, List.of(), true, FORCE);
             node.append("t", 0, "a", "b", "c");
             awaitCopiedBack(node);
             source.committed.tailMap(1L).clear();
             source.end = 1;
             if (!duringWrite) {
-                assertThatThrownBy(() -> control.revert(link, List.of(), true))
+                assertThatThrownBy(() -> control.revert(link, List.of(), FORCE))
                         .hasMessageContaining("the source has lost records of partition 0");
                 node.runtime.restart("l");
             }
@@ -277,7 +281,7 @@ class LinkCrashTest {
                                     .lastError()
                                     .contains("the source has lost records"));
             source.end = 10;
-            assertThatThrownBy(() -> control.revert(link, List.of(), true))
+            assertThatThrownBy(() -> control.revert(link, List.of(), FORCE))
                     .hasMessageContaining("the source has lost records of partition 0");
             assertThat(source.committed).containsOnlyKeys(0L);
         }
@@ -288,7 +292,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.forbidden = true;
-            node.links.promote(link, List.of(), true, true, _ -> {});
+            node.links.promote(link, List.of(), true, FORCE);
             node.append("t", 0, "a", "b");
 
             Await.until(
@@ -296,7 +300,7 @@ class LinkCrashTest {
                     () ->
                             Shortfall.all(node.positions.read(link.tenant(), "l"), "t-0").size()
                                     == 1);
-            assertThatThrownBy(() -> node.links.revert(link, List.of(), true))
+            assertThatThrownBy(() -> node.links.revert(link, List.of(), FORCE))
                     .hasMessageContaining("the source refuses the topic (not authorized)");
 
             source.forbidden = false;
@@ -312,7 +316,7 @@ class LinkCrashTest {
         try (var node = new ConnectorNode()) {
             start(node);
             source.step = 2; // Each record needs a pair.
-            node.links.promote(link, List.of(), true, true, _ -> {});
+            node.links.promote(link, List.of(), true, FORCE);
             int count = WriteBack.MAX_PAIRS + 10_000;
             for (int i = 0; i < count; i += 5_000) {
                 node.append("t", 0, Collections.nCopies(5_000, "v").toArray(String[]::new));

@@ -233,6 +233,14 @@ groups:
         annotations:
           summary: "The topics of a connector of {{ $labels.instance }} may differ from its tables"
           description: Run mortise status to see the table and the remedy. Some harmless DDL also raises this alarm.
+      - alert: MortiseLinkLagUnknown
+        # Only NaN differs from itself.
+        expr: mortise_connector_lag_records != mortise_connector_lag_records
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Link {{ $labels.connector }} of {{ $labels.instance }} cannot read its source, so its copy may be behind"
+          description: Run mortise link status NAME to see the cause and the last known lag.
       - alert: MortiseConnectorLagging
         expr: mortise_connector_lag_records > 1000 and deriv(mortise_connector_lag_records[10m]) >= 0
         for: 15m

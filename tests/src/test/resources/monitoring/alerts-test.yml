@@ -74,6 +74,7 @@ tests:
       - {series: 'mortise_connector_failed{job="mortise", instance="well"}', values: 0+0x60}
       - {series: 'mortise_connector_lag_records{job="mortise", instance="sick", connector="archive"}', values: 5000+0x60}
       - {series: 'mortise_connector_lag_records{job="mortise", instance="well", connector="archive"}', values: 50+0x60}
+      - {series: 'mortise_connector_lag_records{job="mortise", instance="sick", connector="standby"}', values: NaN+0x60}
     promql_expr_test:
       - expr: count(ALERTS{instance="well"})
         eval_time: 50m
@@ -108,6 +109,7 @@ tests:
           - {labels: '{alertname="MortiseMessagesDropped"}', value: 1}
           - {labels: '{alertname="MortiseMessagesDeletedUnread"}', value: 1}
           - {labels: '{alertname="MortiseConnectorFailed"}', value: 1}
+          - {labels: '{alertname="MortiseLinkLagUnknown"}', value: 1}
           - {labels: '{alertname="MortiseConnectorLagging"}', value: 1}
     alert_rule_test:
       - alertname: MortiseConsumerGroupLagging

@@ -76,7 +76,7 @@ listeners:
 topics:
   # These values apply where a topic sets none of its own. `mortise topic describe` shows both kinds.
   defaults:
-#    partitions: 4                   # at most 10000
+#    partitions: 4                   # at most 10000. Unless it is set, a topic that a Kafka client creates gets 1
 #    durability: DISK                # when a message is acknowledged: DISK (forced to the device),
 #                                    # OS (passed to the operating system) or MEMORY (in the broker's memory)
 #    storage.engine: segment         # segment, memory or rocksdb; changing this default does not move existing topics

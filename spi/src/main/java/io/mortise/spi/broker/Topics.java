@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
+import java.util.OptionalInt;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
@@ -59,6 +60,14 @@ public interface Topics {
      */
     CompletionStage<Topic> createAutomatically(TenantId tenant, String name, boolean exactName);
 
+    /**
+     * Creates a topic like {@link #createAutomatically(TenantId, String)}, from a specification. A
+     * protocol that needs particular settings for a topic of that name overrides it.
+     *
+     * @since 1.2
+     */
+    CompletionStage<Topic> createAutomatically(TopicSpec spec);
+
     /** Deletes a topic and its logs, even if queues or sessions lose messages. */
     CompletionStage<Void> delete(TopicId id);
 
@@ -80,6 +89,14 @@ public interface Topics {
 
     /** Returns the number of partitions that a new topic gets unless it specifies one. */
     int defaultPartitions();
+
+    /**
+     * Returns the value of {@code topics.defaults.partitions}, or an empty value if it is not set.
+     * A protocol whose clients rely on another default may then use that one.
+     *
+     * @since 1.2
+     */
+    OptionalInt configuredPartitions();
 
     /** Returns the definitions of all topic configs. */
     List<ConfigKey> configKeys();

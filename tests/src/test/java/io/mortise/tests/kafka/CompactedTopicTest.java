@@ -213,26 +213,4 @@ final class CompactedTopicTest {
                     false);
         }
     }
-
-    @Test
-    void theLogWarnsOnceOfDefaultsThatDifferFromKafkas() throws Exception {
-        Logger logger = Logger.getLogger("io.mortise.protocol.kafka.handler.DefaultsWarnings");
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        logger.setFilter(record -> warnings.add(record.getMessage()));
-        try (var broker = new KafkaBroker(data);
-                var admin = broker.admin()) {
-            for (String name : List.of("first", "second")) {
-                var topic =
-                        new NewTopic(name, Optional.empty(), Optional.empty())
-                                .configs(Map.of("cleanup.policy", "compact"));
-                admin.createTopics(List.of(topic)).all().get();
-            }
-        } finally {
-            logger.setFilter(null);
-        }
-        assertThat(warnings)
-                .singleElement()
-                .asString()
-                .contains("'first'", "topics.defaults.partitions");
-    }
 }

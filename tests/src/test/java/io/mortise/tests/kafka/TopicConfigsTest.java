@@ -254,7 +254,7 @@ class TopicConfigsTest {
     void theBrokerTellsWhatToolsAskFor() throws Exception {
         int id = admin.describeCluster().nodes().get().iterator().next().id();
         Config configs = configs(ConfigResource.Type.BROKER, Integer.toString(id));
-        assertThat(configs.get("num.partitions").value()).isEqualTo("4");
+        assertThat(configs.get("num.partitions").value()).isEqualTo("1");
         assertThat(configs.get("message.max.bytes").value()).isEqualTo("1048588");
         assertThat(configs.get("min.insync.replicas").value()).isEqualTo("1");
         assertThat(configs.get("default.replication.factor").value()).isEqualTo("1");

@@ -139,7 +139,7 @@ class TopicToolsTest {
         try (var admin = broker.admin()) {
             id = admin.describeCluster().controller().get().id();
         }
-        assertThat(configs.run("--describe --all --broker " + id)).contains("num.partitions=4");
+        assertThat(configs.run("--describe --all --broker " + id)).contains("num.partitions=1");
         assertThat(configs.run("--describe --broker-defaults")).doesNotContain("=");
         assertThat(configs.refused("--alter --add-config log.retention.ms=1 --broker " + id))
                 .contains("set retention.ms on a topic, or under topics.defaults in mortise.yaml");

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
@@ -36,6 +37,10 @@ public final class ClusterDefinitions {
 
     private static final String ROSTER = "members";
     private static final String TOPICS = "topics";
+
+    /** Stored only if the chosen number equals the default, since any other number implies it. */
+    private static final String CHOSEN = "partitionsChosen";
+
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
@@ -65,7 +70,16 @@ public final class ClusterDefinitions {
 
     /** Returns the stored form of a section, which is equal for equal sections. */
     public static String text(TopicPolicy topics) {
-        return JSON.valueToTree(topics).toString();
+        ObjectNode section = JSON.valueToTree(topics);
+        if (!topics.partitionsChosen() || topics.partitions() != TopicPolicy.DEFAULT.partitions()) {
+            section.remove(CHOSEN);
+        }
+        return section.toString();
+    }
+
+    /** Returns true if all nodes of a cluster at this level can read the stored form. */
+    static boolean isReadableAt(FeatureLevel level, String topics) {
+        return level.includes(FeatureLevel.SAFE_DEFAULTS) || !topics.contains('"' + CHOSEN + "\":");
     }
 
     /** Returns the cluster's section, or this node's while the cluster has none. */
@@ -79,9 +93,13 @@ public final class ClusterDefinitions {
         return follow(metadata, TOPICS, text -> listener.accept(parseTopics(text)));
     }
 
-    private static TopicPolicy parseTopics(String text) {
+    static TopicPolicy parseTopics(String text) {
         try {
-            return JSON.readValue(text, TopicPolicy.class);
+            ObjectNode section = JSON.readValue(text, ObjectNode.class);
+            if (!section.has(CHOSEN)) {
+                section.put(CHOSEN, section.path("partitions").asInt() != TopicPolicy.DEFAULT.partitions());
+            }
+            return JSON.treeToValue(section, TopicPolicy.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

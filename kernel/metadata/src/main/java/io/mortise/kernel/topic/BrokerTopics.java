@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import java.util.OptionalInt;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.Metadata.Decision;
@@ -215,6 +216,12 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
         return policy.partitions();
     }
 
+    @Override
+    public OptionalInt configuredPartitions() {
+        TopicPolicy current = policy;
+        return current.partitionsChosen() ? OptionalInt.of(current.partitions()) : OptionalInt.empty();
+    }
+
     /** Sets the source of settings for automatic topics. It returns null for the defaults. */
     public void specifyAutomaticTopicsWith(
             BiFunction<TenantId, String, @Nullable TopicSpec> specs) {
@@ -229,12 +236,14 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     @Override
     public CompletionStage<Topic> createAutomatically(
             TenantId tenant, String name, boolean exactName) {
-        TopicSpec special = automaticSpecs.apply(tenant, name);
-        TopicSpec spec =
-                special != null
-                        ? special
-                        : new TopicSpec(tenant, name, -1, Map.of(), false, exactName);
-        Key key = new Key(tenant, name);
+        return createAutomatically(new TopicSpec(tenant, name, -1, Map.of(), false, exactName));
+    }
+
+    @Override
+    public CompletionStage<Topic> createAutomatically(TopicSpec wanted) {
+        TopicSpec special = automaticSpecs.apply(wanted.tenant(), wanted.name());
+        TopicSpec spec = special != null ? special : wanted;
+        Key key = new Key(spec.tenant(), spec.name());
         CompletableFuture<Topic> mine = new CompletableFuture<>();
         CompletableFuture<Topic> other = creating.putIfAbsent(key, mine);
         if (other != null) {

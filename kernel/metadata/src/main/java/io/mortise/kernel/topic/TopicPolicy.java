@@ -17,14 +17,16 @@ import java.util.Set;
  * @param defaults the default topic configs
  * @param autoCreate whether a topic is created automatically on first use
  * @param autoCreateLimit the limit for automatically created topics per tenant
+ * @param partitionsChosen whether {@code partitions} was configured. If not, a protocol may use its
+ *     own default
  */
 public record TopicPolicy(
-        int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit) {
+        int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit, boolean partitionsChosen) {
     /** The maximum number of partitions of one topic. */
     public static final int MAX_PARTITIONS = 10_000;
 
     /** The default policy. */
-    public static final TopicPolicy DEFAULT = new TopicPolicy(4, Map.of(), true, 1_000);
+    public static final TopicPolicy DEFAULT = new TopicPolicy(4, Map.of(), true, 1_000, false);
 
     /**
      * Validates the policy.
@@ -40,6 +42,11 @@ public record TopicPolicy(
                     Reason.INVALID_CONFIG,
                     "topics.autoCreate.limit is " + autoCreateLimit + "; allowed: 0 and more");
         }
+    }
+
+    /** Creates a policy whose number of partitions applies to all protocols. */
+    public TopicPolicy(int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit) {
+        this(partitions, defaults, autoCreate, autoCreateLimit, true);
     }
 
     /**

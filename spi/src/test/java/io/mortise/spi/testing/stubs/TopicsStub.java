@@ -3,6 +3,7 @@
 
 package io.mortise.spi.testing.stubs;
 
+import java.util.OptionalInt;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
@@ -26,5 +27,15 @@ public interface TopicsStub extends Topics {
     @Override
     default CompletionStage<Void> deleteIfUnneeded(TopicId id) {
         return delete(id);
+    }
+
+    @Override
+    default CompletionStage<Topic> createAutomatically(TopicSpec spec) {
+        return createAutomatically(spec.tenant(), spec.name(), spec.exactName());
+    }
+
+    @Override
+    default OptionalInt configuredPartitions() {
+        return OptionalInt.of(defaultPartitions());
     }
 }

@@ -89,7 +89,7 @@ final class BrokerConfigs {
         Broker broker = services.broker();
         String id = Integer.toString(broker.self().id());
         String replicas = Integer.toString(broker.replicas().all().size());
-        String partitions = Integer.toString(services.topics().defaultPartitions());
+        String partitions = Integer.toString(services.defaultPartitions());
         String directories =
                 broker.logDirectories().stream()
                         .map(Broker.LogDirectory::path)

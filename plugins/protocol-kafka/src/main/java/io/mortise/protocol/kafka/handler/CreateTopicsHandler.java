@@ -42,7 +42,6 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     private static final int BY_DEFAULT = -1;
 
     private final Services services;
-    private final DefaultsWarnings warnings = new DefaultsWarnings();
 
     public CreateTopicsHandler(Services services) {
         this.services = services;
@@ -187,7 +186,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                 asked.assignments().isEmpty() ? asked.numPartitions() : asked.assignments().size();
         TopicSpec spec =
                 new TopicSpec(
-                        Services.tenant(connection), asked.name(), partitions, configs, false);
+                        Services.tenant(connection), asked.name(), partitions == BY_DEFAULT ? services.defaultPartitions() : partitions, configs, false);
         if (validateOnly) {
             completions.add(
                     services.topics().validate(spec),
@@ -198,7 +197,6 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                     services.topics().create(spec),
                     topic -> {
                         warnOfReplicas(topic, asked.replicationFactor());
-                        warnings.topicCreated(topic, partitions == BY_DEFAULT);
                         describe(client, topic, result);
                     },
                     (error, message) -> fail(result, error, message));

@@ -3,6 +3,7 @@
 
 package io.mortise.protocol.kafka.handler;
 
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.mapping.TopicNames;
@@ -51,7 +52,6 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private static final Logger LOG = LoggerFactory.getLogger(MetadataHandler.class);
 
     private final Services services;
-    private final DefaultsWarnings warnings = new DefaultsWarnings();
     private final AtomicLong warnedNanos;
 
     /**
@@ -215,14 +215,13 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     /** Creates a topic. The future completes when its partitions are open, or fails. */
     private CompletableFuture<?> create(KafkaConnection connection, String name) {
         String key = key(connection, name);
+        var spec = new TopicSpec(Services.tenant(connection), name, services.defaultPartitions(), Map.of(), false);
         return services.topics()
-                .createAutomatically(Services.tenant(connection), name)
+                .createAutomatically(spec)
                 .whenComplete(
-                        (topic, thrown) -> {
+                        (_, thrown) -> {
                             if (thrown != null) {
                                 failed(key, thrown);
-                            } else {
-                                warnings.topicCreated(topic, true);
                             }
                         })
                 .thenCompose(Topic::opened)

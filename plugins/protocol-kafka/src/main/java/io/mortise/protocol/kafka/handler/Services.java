@@ -85,4 +85,12 @@ public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings
     private static @Nullable Topic visible(@Nullable Topic topic, TenantId tenant) {
         return topic != null && topic.tenant().equals(tenant) && visible(topic) ? topic : null;
     }
+
+    /**
+     * Returns the partition count of a topic for which a client names none. Applications rely on
+     * Kafka's default of one partition for the order of their records.
+     */
+    int defaultPartitions() {
+        return topics().configuredPartitions().orElse(1);
+    }
 }

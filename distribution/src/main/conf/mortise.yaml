@@ -91,7 +91,8 @@ topics:
   autoCreate:
 #    enabled: true
 #    limit: 1000                     # per tenant; twice as many for names that are not part of a large series such as sensor-N.
-#                                    # Beyond it, MQTT messages go to the catch-all topic `mqtt`, and Kafka clients are refused
+#                                    # Beyond that, MQTT and NATS messages go to the catch-all topic `mqtt`. Kafka and RocketMQ
+#                                    # clients may create as many again, and are then refused
 
 # Limits for messages that wait until they are due or committed. At a limit, new ones are refused only for that topic
 # or tenant.

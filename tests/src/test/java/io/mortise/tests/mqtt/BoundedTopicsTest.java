@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.mqtt;
 
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.mortise.tests.mqtt.Clients.connected;
 import static io.mortise.tests.mqtt.Clients.inbox;
 import static io.mortise.tests.mqtt.Clients.publish;
@@ -60,6 +65,34 @@ class BoundedTopicsTest {
                     .map(topic -> topic.name())
                     .hasSize(13)
                     .contains("mqtt", "factory", "orders");
+            client.disconnect();
+        }
+    }
+
+    @Test
+    void unrelatedNamesLeaveRoomForClientsThatNeedTheirTopic(@TempDir Path data) throws Exception {
+        String yaml = "topics: {defaults: {partitions: 1}, autoCreate: {limit: 10}}";
+        try (MqttBroker broker = MqttBroker.start(data, yaml)) {
+            Mqtt5BlockingClient client = connected(broker.mqttPort(), "restarts");
+            for (char name = 'a'; name <= 'z'; name++) {
+                publish(client, "MOL.REQ.node" + name, 1, "m");
+            }
+            Topics topics = broker.broker().topics();
+            assertThat(topics.find(TenantId.DEFAULT, "MOL.REQ.nodez")).isNull();
+
+            try (var producer =
+                    new KafkaProducer<>(
+                            Map.<String, Object>of("bootstrap.servers", broker.kafkaBootstrap(), "enable.idempotence", false),
+                            new StringSerializer(),
+                            new StringSerializer())) {
+                for (char name = 'a'; name < 'j'; name++) {
+                    producer.send(new ProducerRecord<>("payments" + name, "m")).get();
+                }
+            }
+
+            assertThat(topics.all(TenantId.DEFAULT)).filteredOn(topic -> !topic.internal()).hasSize(30);
+            assertThatThrownBy(() -> topics.createAutomatically(TenantId.DEFAULT, "more").toCompletableFuture().get())
+                    .hasMessageContaining("topics.autoCreate.limit");
             client.disconnect();
         }
     }

@@ -14,6 +14,12 @@ public interface PartitionQuota {
     /** Returns true if the tenant's quota has no room for a topic that is created on first use. */
     boolean isQuotaReached(TenantId tenant);
 
+    /**
+     * Creates a topic on its first use, for messages that the catch-all topic can take instead. It
+     * is refused earlier than for a client that needs the topic itself.
+     */
+    CompletionStage<Topic> createUnlessCrowded(TenantId tenant, String name);
+
     /** Creates a tenant's catch-all topic, if it is missing, whatever the quota is. */
     CompletionStage<Topic> createCatchAllBeyondQuota(TenantId tenant);
 }

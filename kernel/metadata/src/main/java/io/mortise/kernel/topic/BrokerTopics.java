@@ -62,7 +62,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     /** The placeholder id for a creation that is only validated. */
     private static final TopicId NO_ID = new TopicId(new UUID(0, 0));
 
-    private record Key(TenantId tenant, String name) {}
+    private record Key(TenantId tenant, String name, boolean hasFallback) {}
 
     private final Metadata metadata;
     private volatile TopicPolicy policy;
@@ -241,15 +241,24 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
 
     @Override
     public CompletionStage<Topic> createAutomatically(TopicSpec wanted) {
+        return createOnUse(wanted, false);
+    }
+
+    @Override
+    public CompletionStage<Topic> createUnlessCrowded(TenantId tenant, String name) {
+        return createOnUse(new TopicSpec(tenant, name, -1, Map.of(), false), true);
+    }
+
+    private CompletionStage<Topic> createOnUse(TopicSpec wanted, boolean hasFallback) {
         TopicSpec special = automaticSpecs.apply(wanted.tenant(), wanted.name());
         TopicSpec spec = special != null ? special : wanted;
-        Key key = new Key(spec.tenant(), spec.name());
+        Key key = new Key(spec.tenant(), spec.name(), hasFallback);
         CompletableFuture<Topic> mine = new CompletableFuture<>();
         CompletableFuture<Topic> other = creating.putIfAbsent(key, mine);
         if (other != null) {
             return other;
         }
-        opened(image -> decisions.createAutomatically(image, newId(), spec))
+        opened(image -> decisions.createAutomatically(image, newId(), spec, hasFallback))
                 .whenComplete(
                         (topic, failure) -> {
                             creating.remove(key, mine);
@@ -279,7 +288,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
         }
         var spec =
                 new TopicSpec(origin.tenant(), origin.name(), origin.partitions(), configs, false);
-        return opened(image -> decisions.createAutomatically(image, newId(), spec));
+        return opened(image -> decisions.createAutomatically(image, newId(), spec, false));
     }
 
     @Override
@@ -290,7 +299,7 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     @Override
     public CompletionStage<Topic> createCatchAllBeyondQuota(TenantId tenant) {
         var spec = new TopicSpec(tenant, TopicNames.CATCH_ALL, -1, Map.of(), false);
-        Decision<TopicId> creation = image -> decisions.createAutomatically(image, newId(), spec);
+        Decision<TopicId> creation = image -> decisions.createAutomatically(image, newId(), spec, false);
         return metadata.changeBeyondLimits(creation).thenCompose(this::opened);
     }
 

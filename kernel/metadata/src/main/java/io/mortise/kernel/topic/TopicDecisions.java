@@ -92,18 +92,23 @@ final class TopicDecisions {
         return configure(image, id, new HashMap<>(LinkRules.owned(changes, owner)));
     }
 
-    Change<TopicId> createAutomatically(MetadataImage image, TopicId id, TopicSpec spec) {
+    /**
+     * Creates a topic on its first use, unless it exists.
+     *
+     * @param hasFallback true if the client's messages go to the catch-all topic after a refusal
+     */
+    Change<TopicId> createAutomatically(MetadataImage image, TopicId id, TopicSpec spec, boolean hasFallback) {
         TopicId present = image.names(spec.tenant()).find(spec.name());
         if (present != null) {
             return new Change<>(List.of(), present);
         }
         checkName(image, spec);
-        checkBound(image, spec);
+        checkBound(image, spec, hasFallback);
         LinkRules.checkRequest(Map.of(), new HashMap<>(spec.configs()));
         return create(id, spec, true);
     }
 
-    private void checkBound(MetadataImage image, TopicSpec spec) {
+    private void checkBound(MetadataImage image, TopicSpec spec, boolean hasFallback) {
         if (!policy.get().autoCreate()) {
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC,
@@ -112,7 +117,7 @@ final class TopicDecisions {
                             + "' does not exist, and topics.autoCreate.enabled is false");
         }
         int present = image.names(spec.tenant()).autoCreated();
-        if (!hasRoom(image, spec, present) && !spec.name().equals(TopicNames.CATCH_ALL)) {
+        if (!hasRoom(image, spec, present, hasFallback) && !spec.name().equals(TopicNames.CATCH_ALL)) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
                     "topic '"
@@ -129,11 +134,13 @@ final class TopicDecisions {
     /**
      * A fleet that names a topic after each device reaches the limit alone. So that other clients
      * can still create topics, twice the limit applies to names that are not of a large family.
+     * Random names form many small families and use up that room too, so a third share is reserved
+     * for the clients that cannot fall back to the catch-all topic.
      */
-    private boolean hasRoom(MetadataImage image, TopicSpec spec, int present) {
+    private boolean hasRoom(MetadataImage image, TopicSpec spec, int present, boolean hasFallback) {
         int limit = policy.get().autoCreateLimit();
         return present < limit
-                || (present < 2L * limit
+                || (present < (hasFallback ? 2L : 3L) * limit
                         && families.size(image, spec.tenant(), spec.name())
                                 < limit / LARGE_FAMILY_DIVISOR);
     }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery.publish;
 
+import java.util.concurrent.CompletionStage;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.AppendRound;
 import io.mortise.kernel.delivery.append.LoopTurn;
@@ -185,9 +186,11 @@ public final class TopicRoutes implements Topics.TopicListener {
             route.refused(refusal);
             return;
         }
-        services.topics()
-                .createAutomatically(tenant, name)
-                .whenCompleteAsync(
+        CompletionStage<Topic> creation =
+                services.topics() instanceof PartitionQuota quota
+                        ? quota.createUnlessCrowded(tenant, name)
+                        : services.topics().createAutomatically(tenant, name);
+        creation.whenCompleteAsync(
                         (topic, failure) -> created(route, catchAll, who, topic, failure),
                         turn.loop());
     }

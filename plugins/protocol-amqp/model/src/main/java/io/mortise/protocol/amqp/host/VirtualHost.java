@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
@@ -446,11 +447,19 @@ public final class VirtualHost {
     /**
      * Deletes a queue and its bindings.
      *
-     * @return the number of ready messages that it held
+     * @return the number of ready messages that it held, or 0 if it has been deleted meanwhile
      */
     public CompletionStage<Long> delete(
             DeclaredQueue queue, boolean ifUnused, boolean ifEmpty, Executor executor) {
-        return delete(queue, () -> queue.queue().delete(ifUnused, ifEmpty, executor), executor);
+        return delete(queue, () -> queue.queue().delete(ifUnused, ifEmpty, executor), executor)
+                .exceptionallyCompose(VirtualHost::zeroIfDeleted);
+    }
+
+    /** Treats a step of a deletion as successful if it failed because the queue no longer exists. */
+    public static CompletionStage<Long> zeroIfDeleted(Throwable failure) {
+        return Refusals.isMissingResource(failure)
+                ? CompletableFuture.completedFuture(0L)
+                : CompletableFuture.failedFuture(failure);
     }
 
     /** Deletes a queue and its bindings, unless the deletion of the broker's queue fails. */

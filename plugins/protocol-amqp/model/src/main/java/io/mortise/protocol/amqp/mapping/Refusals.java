@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.mapping;
 
+import io.mortise.spi.Reason;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.spi.Refusal;
@@ -22,16 +23,27 @@ public final class Refusals {
      * Converts the failure of a stage to an AMQP error. Unexpected failures are rethrown, wrapped.
      */
     public static AmqpException error(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = unwrap(failure);
         if (cause instanceof AmqpException error) {
             return error;
         } else if (cause instanceof RefusedException refused) {
             return error(refused.refusal());
         }
         throw new IllegalStateException(cause);
+    }
+
+    /** Returns true if a stage failed because the broker's queue does not exist. */
+    public static boolean isMissingResource(Throwable failure) {
+        return unwrap(failure) instanceof RefusedException refused
+                && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE;
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
     }
 
     private static ReplyCode code(Refusal refusal) {

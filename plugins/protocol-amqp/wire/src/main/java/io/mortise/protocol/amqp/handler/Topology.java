@@ -102,7 +102,8 @@ public final class Topology {
                                     counts,
                                     Names.of("queue", name, host.name()));
                             return host.delete(queue, ifUnused, ifEmpty, loop(client));
-                        });
+                        })
+                .exceptionallyCompose(VirtualHost::zeroIfDeleted);
     }
 
     private static void checkSame(

@@ -15,8 +15,8 @@ import java.util.Map;
  *     for the broker
  * @param durable true if the queue, its filters and its acknowledgements survive a restart of the
  *     broker. A queue that is not durable uses no disk space
- * @param attributes data of the declaring plugin, which the kernel stores unchanged and never
- *     interprets
+ * @param attributes data of the declaring plugin, which the kernel stores unchanged. It interprets
+ *     only {@link #DEFAULT_PRIORITY}
  */
 public record QueueSpec(
         TenantId tenant,
@@ -24,12 +24,20 @@ public record QueueSpec(
         boolean durable,
         QueueOptions options,
         Map<String, String> attributes) {
+    /**
+     * The attribute with the priority of messages that have none, as a decimal number from 0 to
+     * 255. Without it, they have priority 0. Nodes below feature level 23 ignore it.
+     *
+     * @since 1.3
+     */
+    public static final String DEFAULT_PRIORITY = "mortise.default-priority";
+
     private static final int MAX_BYTES = 65_535;
 
     /**
      * Validates the name and copies the attributes.
      *
-     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalArgumentException if the name or the default priority is invalid
      */
     public QueueSpec {
         int bytes = name.getBytes(UTF_8).length;
@@ -41,10 +49,23 @@ public record QueueSpec(
                             + bytes);
         }
         attributes = Map.copyOf(attributes);
+        String priority = attributes.get(DEFAULT_PRIORITY);
+        if (priority != null && Integer.parseUnsignedInt(priority) >>> Byte.SIZE != 0) {
+            throw new IllegalArgumentException("the default priority must be at most 255, not " + priority);
+        }
     }
 
     /** Creates a declaration with the default options and no attributes. */
     public QueueSpec(TenantId tenant, String name, boolean durable) {
         this(tenant, name, durable, QueueOptions.DEFAULT, Map.of());
+    }
+
+    /**
+     * Returns the priority of messages that have none.
+     *
+     * @since 1.3
+     */
+    public int defaultPriority() {
+        return Integer.parseInt(attributes.getOrDefault(DEFAULT_PRIORITY, "0"));
     }
 }

@@ -149,14 +149,6 @@ class DeliveryWarningsTest {
     }
 
     @Test
-    void aLowPriorityInAQuorumQueueIsReported() throws Exception {
-        declare("ranked", Map.of("x-queue-type", "quorum", "x-delivery-limit", 5));
-        channel.queueBind("ranked", "amq.direct", "ranked");
-        publish("amq.direct", "ranked", new BasicProperties.Builder().priority(4), "low");
-        awaitWarning("'amq.direct' in vhost '/' routes messages of priority 1 to 4");
-    }
-
-    @Test
     void bindingsThatCanMissMessagesAreReported() throws Exception {
         declare("literal", Map.of());
         declare("wildcard", Map.of());

@@ -423,9 +423,9 @@ public final class RecordView implements StoredMessage {
         return own.dueMillis;
     }
 
-    /** Returns the message's priority in queues, from 0 to 255. */
-    public int priority() {
-        return own.priority;
+    /** Returns the message's priority in queues, from 0 to 255, or {@code absent}. */
+    public int priority(int absent) {
+        return own.priority < 0 ? absent : own.priority;
     }
 
     /** Returns the record key, or an empty buffer if there is none. */

@@ -41,7 +41,8 @@ final class ReservedHeaders {
     /** The due time, or 0 if the message is due immediately. */
     long dueMillis;
 
-    int priority;
+    /** The priority, or -1 if the message has none. */
+    int priority = -1;
 
     /** The buffer index of the publisher's client id. */
     int originIndex;
@@ -60,7 +61,7 @@ final class ReservedHeaders {
         lifetimeMillis = -1;
         deadlineMillis = MessageDeadline.NONE;
         dueMillis = 0;
-        priority = 0;
+        priority = -1;
         originLength = -1;
     }
 
@@ -128,7 +129,7 @@ final class ReservedHeaders {
             case 'u' -> utf8 = true;
             case 'x' -> lifetimeMillis = lifetimeMillis(buffer, at, length);
             case 'd' -> dueMillis = length == Long.BYTES ? buffer.getLong(at) : 0;
-            case 'p' -> priority = length == 1 ? buffer.getUnsignedByte(at) : 0;
+            case 'p' -> priority = length == 1 ? buffer.getUnsignedByte(at) : -1;
             case 'o' -> {
                 originIndex = at;
                 originLength = length;

@@ -191,7 +191,7 @@ public final class ActiveMessages extends MessageSource {
             die(record.offset(), DeathReason.EXPIRED);
         } else if (!handed) {
             await(record.offset(), record.startMillis());
-            lines.of(Math.min(record.priority(), options().maxPriority())).arrived(record);
+            lines.of(queue().limits().priorityOf(record)).arrived(record);
         }
     }
 

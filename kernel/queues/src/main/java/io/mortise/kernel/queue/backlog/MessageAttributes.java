@@ -54,7 +54,7 @@ final class MessageAttributes {
     /** Returns true if a message has attributes that must be recorded. */
     static boolean has(QueueLimits limits, RecordView record) {
         return limits.limited()
-                || Math.min(record.priority(), limits.maxPriority()) > 0
+                || limits.priorityOf(record) > 0
                 || record.dueMillis() > 0
                 || record.expiresAtMillis() != Long.MAX_VALUE;
     }
@@ -66,7 +66,7 @@ final class MessageAttributes {
             arrivals.put(offset, limits.arrival(record.orderStamp()));
             sizes.put(offset, record.payloadBytes());
         }
-        int priority = Math.min(record.priority(), limits.maxPriority());
+        int priority = limits.priorityOf(record);
         if (priority > 0) {
             priorities.add(priority, offset);
         }

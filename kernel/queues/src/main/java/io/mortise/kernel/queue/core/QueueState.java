@@ -309,7 +309,7 @@ public final class QueueState {
     public QueueLimits limits() {
         QueueLimits known = limits;
         if (known == null) {
-            known = new QueueLimits(options(), counters());
+            known = new QueueLimits(spec(), counters());
             limits = known;
         }
         return known;
@@ -318,7 +318,7 @@ public final class QueueState {
     /** Returns true if the queue accepts new messages. Thread-safe. */
     public boolean accepts() {
         QueueLimits known = limits;
-        return (known == null ? new QueueLimits(options(), counters()) : known).accepts();
+        return (known == null ? new QueueLimits(spec(), counters()) : known).accepts();
     }
 
     /** Returns true if no message may be delivered now. See {@link QueueLimits#full}. */

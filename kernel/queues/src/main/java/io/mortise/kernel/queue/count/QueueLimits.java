@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.queue.count;
 
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
@@ -18,6 +20,7 @@ public final class QueueLimits {
     private static final int RUNS_PER_LOOK = 64;
 
     private final QueueCounters counters;
+    private final int defaultPriority;
     private QueueOptions options;
     private long ready;
     private long readyBytes;
@@ -33,8 +36,9 @@ public final class QueueLimits {
 
     private volatile boolean accepts = true;
 
-    public QueueLimits(QueueOptions options, QueueCounters counters) {
-        this.options = options;
+    public QueueLimits(QueueSpec spec, QueueCounters counters) {
+        this.options = spec.options();
+        this.defaultPriority = spec.defaultPriority();
         this.counters = counters;
         judge();
     }
@@ -52,8 +56,9 @@ public final class QueueLimits {
         return options.maxMessages() >= 0 || options.maxBytes() >= 0;
     }
 
-    public int maxPriority() {
-        return options.maxPriority();
+    /** Returns the priority with which the queue delivers a message. */
+    public int priorityOf(RecordView record) {
+        return Math.min(record.priority(defaultPriority), options.maxPriority());
     }
 
     /** Returns a number that orders a new message among all others: its stamp, if it has one. */

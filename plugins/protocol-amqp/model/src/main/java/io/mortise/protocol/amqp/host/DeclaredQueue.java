@@ -32,6 +32,11 @@ import java.util.function.BiFunction;
  * <p>The broker stores the declaration in the queue's attributes.
  */
 public final class DeclaredQueue {
+    /** The priority of a message without one, in a quorum queue and in a JMS queue. */
+    public static final int DEFAULT_PRIORITY = 4;
+
+    private static final int DEFAULT_PRIORITY_LEVEL = 23;
+
     /** The argument that selects the queue type. */
     static final String TYPE = "x-queue-type";
 
@@ -122,7 +127,7 @@ public final class DeclaredQueue {
                     : new Request(name, durable, autoDelete, owner, typed, artemis);
         }
 
-        QueueSpec spec(TenantId tenant, QueueSettings settings, @Nullable RouteAuthor author) {
+        QueueSpec spec(TenantId tenant, QueueSettings settings, @Nullable RouteAuthor author, int featureLevel) {
             Map<String, String> attributes = new HashMap<>();
             if (author != null) {
                 attributes.put(AUTHOR, author.text());
@@ -138,6 +143,9 @@ public final class DeclaredQueue {
             }
             if (artemis) {
                 attributes.put(ARTEMIS, "true");
+            }
+            if ((artemis || QueueSettings.isQuorum(arguments)) && featureLevel >= DEFAULT_PRIORITY_LEVEL) {
+                attributes.put(QueueSpec.DEFAULT_PRIORITY, Integer.toString(DEFAULT_PRIORITY));
             }
             boolean lasting = durable && owner == null;
             return new QueueSpec(
@@ -170,6 +178,11 @@ public final class DeclaredQueue {
                 settings.apply(name, arguments),
                 0,
                 clock);
+    }
+
+    /** Returns true if a message without a priority has {@link #DEFAULT_PRIORITY} instead of 0. */
+    public boolean hasDefaultPriority() {
+        return queue.spec().attributes().containsKey(QueueSpec.DEFAULT_PRIORITY);
     }
 
     static boolean isArtemis(Queue queue) {

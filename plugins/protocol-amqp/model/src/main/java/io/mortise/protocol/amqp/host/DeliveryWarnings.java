@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class DeliveryWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryWarnings.class);
     private static final int MAX_SUBJECTS = 100;
-    private static final int RABBITMQ_DEFAULT_PRIORITY = 4;
 
     private static final String ARTEMIS_ADVICE =
             " Switch on the setting artemisQueues of protocol-amqp, and let JMS create the queue"
@@ -38,13 +37,13 @@ public final class DeliveryWarnings {
         this.host = host;
     }
 
-    /** Called for a message with a priority that is routed to a quorum queue. */
+    /** Called for a message with a priority that is routed to a quorum queue of 0.9.0. */
     public void quorumPriority(long priority, String exchange) {
-        if (priority > 0 && priority <= RABBITMQ_DEFAULT_PRIORITY) {
+        if (priority > 0 && priority <= DeclaredQueue.DEFAULT_PRIORITY) {
             warn(
                     "Exchange '{}' in vhost '{}' routes messages of priority 1 to 4 to a quorum"
-                        + " queue. Unlike in RabbitMQ, they overtake messages without a priority."
-                        + " Set a priority on every message, or on none",
+                        + " queue of release 0.9.0 or earlier, where they overtake messages without a"
+ + " priority. Create the queue anew",
                     exchange);
         }
     }

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  * @param mortal the names of the receiving queues in which a publish may create a dead letter
  *     immediately
  * @param refusing the full queues that the message was routed to and that do not receive it
- * @param toQuorum whether the message was routed to a quorum queue
+ * @param toOlderQuorum whether the message was routed to a quorum queue without a default priority
  * @param copiesOfTopic whether {@code amq.topic} routed the message to a place other than its
  *     topic, for which the broker checks no rule
  * @param marksCopies whether all appends but the first get the header {@link HeaderNames#COPY}
@@ -65,7 +65,7 @@ public record Targets(
         List<DeclaredQueue> bounded,
         List<String> mortal,
         List<DeclaredQueue> refusing,
-        boolean toQuorum,
+        boolean toOlderQuorum,
         boolean copiesOfTopic,
         boolean marksCopies,
         byte[] origin,
@@ -85,7 +85,7 @@ public record Targets(
         List<Address> delayed = new ArrayList<>(0);
         List<DeclaredQueue> bounded = new ArrayList<>(0);
         List<String> mortal = new ArrayList<>(0);
-        boolean toQuorum = false;
+        boolean toOlderQuorum = false;
         boolean isRead = exchange.name().equals(Exchange.AMQ_TOPIC);
         for (String name : route.queues()) {
             if (shared != null && host.reads(name, route)) {
@@ -94,7 +94,7 @@ public record Targets(
                 (route.delayed().contains(name) ? delayed : addresses).add(host.addressOf(name));
             }
             DeclaredQueue queue = host.queue(name);
-            toQuorum |= queue != null && queue.isQuorum();
+            toOlderQuorum |= queue != null && queue.isQuorum() && !queue.hasDefaultPriority();
             if (queue != null && queue.settings().options().overflow() == Overflow.REFUSE) {
                 bounded.add(queue);
             }
@@ -121,7 +121,7 @@ public record Targets(
                 List.copyOf(bounded),
                 List.copyOf(mortal),
                 List.of(),
-                toQuorum,
+                toOlderQuorum,
                 copiesOfTopic,
                 host.marksCopies(),
                 InboundMapping.origin(exchange.name(), key),
@@ -171,7 +171,7 @@ public record Targets(
                 bounded.stream().filter(it -> left.contains(it.name())).toList(),
                 mortal,
                 full,
-                toQuorum,
+                toOlderQuorum,
                 copiesOfTopic,
                 marksCopies,
                 origin,
@@ -211,7 +211,7 @@ public record Targets(
                 bounded.stream().filter(it -> !excluded.contains(it.name())).toList(),
                 mortal.stream().filter(it -> !excluded.contains(it)).toList(),
                 refusing,
-                toQuorum,
+                toOlderQuorum,
                 copiesOfTopic,
                 marksCopies,
                 origin,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import java.util.function.IntSupplier;
 import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
@@ -70,6 +71,7 @@ public final class VirtualHost {
     private final Traffic traffic;
     private final Queues queues;
     private final Clock clock;
+    private final IntSupplier featureLevel;
     private final HostLimits limits;
     private final Policies policies;
     private final TopicPermissions topicPermissions;
@@ -115,6 +117,7 @@ public final class VirtualHost {
         this.durables =
                 new DurableTopology(tenant, name, table, definitions, transients, histories);
         this.clock = context.clock();
+        this.featureLevel = context.broker()::featureLevel;
         this.limits = new HostLimits(name, context.broker().memory());
         this.policies = new Policies(tenant, definitions, limits, () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
@@ -364,7 +367,7 @@ public final class VirtualHost {
                             isStream ? List.of() : List.of(Addresses.filterOfQueue(wanted.name()));
                     QueueSettings settings =
                             keeper.settings(wanted.name(), wanted.arguments(), wanted.artemis());
-                    QueueSpec spec = wanted.spec(tenant, settings, author);
+                    QueueSpec spec = wanted.spec(tenant, settings, author, featureLevel.getAsInt());
                     return ready.thenCompose(_ -> create(spec, wanted.arguments(), bound, executor))
                             .thenCompose(it -> register(wanted, settings, it, executor));
                 });

@@ -72,8 +72,8 @@ public final class InboundMapping {
             byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(expiryMillis).array();
             headers.add(new Header(HeaderNames.EXPIRY, value));
         }
-        long priority = properties.number(Property.PRIORITY, 0);
-        if (priority > 0) {
+        long priority = properties.number(Property.PRIORITY, -1);
+        if (priority >= 0) {
             headers.add(new Header(HeaderNames.PRIORITY, new byte[] {(byte) priority}));
         }
         add(headers, HeaderNames.CONTENT_TYPE, properties.text(Property.CONTENT_TYPE));

@@ -41,7 +41,7 @@ class BoundFiltersTest {
         DeclaredQueue.Request wanted =
                 new DeclaredQueue.Request("q", true, false, null, FieldTable.of(arguments));
         QueueSettings settings = QueueSettings.of(wanted.arguments(), Map.of());
-        MemoryQueue memory = new MemoryQueue(wanted.spec(TENANT, settings, null));
+        MemoryQueue memory = new MemoryQueue(wanted.spec(TENANT, settings, null, 23));
         return DeclaredQueue.of(wanted, memory, settings, new FakeClock());
     }
 

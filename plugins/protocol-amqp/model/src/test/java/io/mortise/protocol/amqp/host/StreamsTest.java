@@ -34,7 +34,7 @@ class StreamsTest {
 
     private DeclaredQueue declare(DeclaredQueue.Request wanted) {
         QueueSettings settings = QueueSettings.of(wanted.arguments(), Map.of());
-        queues.declare(wanted.spec(TENANT, settings, null), Runnable::run);
+        queues.declare(wanted.spec(TENANT, settings, null, 23), Runnable::run);
         Queue queue = Objects.requireNonNull(queues.find(TENANT, wanted.name()));
         return DeclaredQueue.of(wanted, queue, settings, new FakeClock());
     }

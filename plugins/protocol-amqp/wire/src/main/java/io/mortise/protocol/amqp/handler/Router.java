@@ -197,7 +197,7 @@ public final class Router {
         for (int i = 0; i < targets.mortal().size(); i++) {
             client.underWay().died(targets.mortal().get(i));
         }
-        if (targets.toQuorum() && properties.has(Property.PRIORITY)) {
+        if (targets.toOlderQuorum() && properties.has(Property.PRIORITY)) {
             host(client)
                     .warnings()
                     .quorumPriority(properties.number(Property.PRIORITY, 0), exchange);

@@ -32,17 +32,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Expects the same of Artemis, and of Mortise with the setting {@code artemisQueues}. */
+/** Expects the same of Artemis and Mortise. */
 @Tag("system")
 class ArtemisComparisonTest extends Amqp10Fixture {
     private static final long HOUR_MILLIS = 3_600_000;
 
     private ArtemisServer artemis;
-
-    @Override
-    EmbeddedBroker.Builder configure(EmbeddedBroker.Builder builder) {
-        return super.configure(builder).config(ArtemisQueuesTest.SETTING);
-    }
 
     @BeforeAll
     void startArtemis(@TempDir Path folder) throws Exception {

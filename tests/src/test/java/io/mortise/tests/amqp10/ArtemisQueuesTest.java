@@ -24,18 +24,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** The delivery limit and the dead letter queues of the setting {@code artemisQueues}. */
+/** The delivery limit and the dead letter queues of JMS queues. */
 @Tag("system")
 class ArtemisQueuesTest extends Amqp10Fixture {
-    static final String SETTING = "plugins: {protocol-amqp: {artemisQueues: true}}\n";
-
-    private String setting = SETTING;
-
-    @Override
-    EmbeddedBroker.Builder configure(EmbeddedBroker.Builder builder) {
-        return super.configure(builder).config(setting);
-    }
-
     /** Rolls back "bad" until "good" arrives or a number is reached, and returns the attempts. */
     private int attempts(
             Function<JMSContext, JMSConsumer> consume, Runnable send, int maxAttempts) {
@@ -165,29 +156,27 @@ class ArtemisQueuesTest extends Amqp10Fixture {
     }
 
     @Test
-    void aQueueKeepsWhatItWasCreatedWithAndWarningsNameTheSetting() throws Exception {
-        drain(jms(), jms().createQueue("while-on"));
-        setting = "";
+    void aQueueKeepsWhatItWasCreatedWithAndWarningsNameTheRemedy() throws Exception {
+        drain(jms(), jms().createQueue("of-jms"));
+        declare("declared", Map.of());
         restart();
-        drain(jms(), jms().createQueue("while-off"));
-        assertThat(attempts("while-on", 50)).isEqualTo(10);
-        setting = SETTING;
-        restart();
-        putPolicy("while-off", "{'delivery-limit': 1}");
+        assertThat(attempts("of-jms", 50)).isEqualTo(10);
+
+        putPolicy("declared", "{'delivery-limit': 1}");
 
         try (var log = new CapturedLog()) {
-            assertThat(attempts("while-off", 102)).isEqualTo(102);
+            assertThat(attempts("declared", 102)).isEqualTo(102);
             JMSContext context = jms();
             context.createProducer()
                     .setProperty("JMSXGroupID", "7")
-                    .send(context.createQueue("while-off"), "grouped");
+                    .send(context.createQueue("declared"), "grouped");
 
             assertThat(log.text())
                     .contains(
                             "has returned 100 times",
                             "ignores a whole policy",
                             "ignores JMSXGroupID",
-                            "artemisQueues");
+                            "let a JMS client create it");
         }
     }
 

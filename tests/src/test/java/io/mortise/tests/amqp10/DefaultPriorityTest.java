@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp10;
 
+import jakarta.jms.JMSContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -56,5 +57,14 @@ class DefaultPriorityTest extends Amqp10Fixture {
         fill("classic");
 
         assertThat(take("classic")).containsExactly("5", "4", "4", "3", "0", "none");
+    }
+
+    @Test
+    void itHasPriorityFourInAQueueThatJmsHasCreated() throws Exception {
+        JMSContext context = jms();
+        drain(context, context.createQueue("jms"));
+        fill("jms");
+
+        assertThat(take("jms")).containsExactly("5", "4", "none", "4", "3", "0");
     }
 }

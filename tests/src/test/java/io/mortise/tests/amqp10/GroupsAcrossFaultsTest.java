@@ -55,7 +55,7 @@ class GroupsAcrossFaultsTest {
 
     @Test
     void killsLoseNothingAndReorderNoGroup() throws Exception {
-        try (var broker = new BrokerProcess(folder, ArtemisQueuesTest.SETTING).start()) {
+        try (var broker = new BrokerProcess(folder, "").start()) {
             run(
                     List.of(broker.amqpPort()),
                     DEEP ? 20 : 2,
@@ -70,7 +70,7 @@ class GroupsAcrossFaultsTest {
     void failoversLoseNothingAndReorderNoGroup() throws Exception {
         try (var cluster =
                 new ClusterProcesses(
-                                folder, 3, ArtemisQueuesTest.SETTING, "electionTimeoutMillis: 4000")
+                                folder, 3, "", "electionTimeoutMillis: 4000")
                         .start()) {
             var ports = new ArrayList<>(cluster.ports(BrokerProcess::amqpPort));
             Collections.swap(ports, 0, cluster.awaitInSync()); // Passive nodes listen later.

@@ -85,14 +85,14 @@ class JmsTransactionsTest extends Amqp10Fixture {
     }
 
     @Test
-    void aRefusedSendFailsTheCommit() {
+    void aRefusedSendFailsTheCommit() throws Exception {
+        channel.exchangeDeclare("vanishing", "fanout");
         JMSContext context = transacted();
         Queue queue = context.createQueue("partial");
         send(context, queue, "dropped");
-        context.createProducer()
-                .setDeliveryDelay(3_600_000)
-                .send(context.createTopic("later"), "refused");
-        assertThatThrownBy(context::commit).hasMessageContaining("a delayed message to a topic");
+        send(context, context.createTopic("/exchanges/vanishing"), "refused");
+        channel.exchangeDelete("vanishing");
+        assertThatThrownBy(context::commit).hasMessageContaining("vanishing");
         context.createProducer().setDeliveryDelay(3_600_000).send(queue, "delayed");
         send(context, queue, "next");
         context.commit();

@@ -289,7 +289,6 @@ class OlderDataTest {
         Path folder = directory.resolve("first");
         String config =
                 CONFIG
-                        + "  protocol-amqp: {artemisQueues: true}\n"
                         + KeptTieredTopic.config(folder)
                         + QUICK_RETENTION;
         Files.createDirectories(KeptTieredTopic.store(folder));

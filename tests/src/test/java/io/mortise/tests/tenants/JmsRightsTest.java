@@ -22,11 +22,6 @@ import java.util.List;
 
 /** Logins, rights and quotas of AMQP 1.0 clients. */
 class JmsRightsTest extends TenantFixture {
-    @Override
-    String pluginSettings() {
-        return "plugins: {protocol-amqp: {artemisQueues: true}, " + QuickPasswords.SETTING + "}\n";
-    }
-
     private JmsConnectionFactory factory(String options) {
         return new JmsConnectionFactory(
                 "amqp://127.0.0.1:" + broker.port("amqp") + "?jms.connectTimeout=60000" + options);

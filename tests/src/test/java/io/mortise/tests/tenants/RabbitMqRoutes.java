@@ -25,7 +25,7 @@ final class RabbitMqRoutes {
     static List<String> all() throws ReflectiveOperationException, InterruptedException {
         var memory = new MemoryBroker();
         var traffic = new Traffic();
-        var settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1, false);
+        var settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
         var usage = new Usage(settings, new Limits(memory.definitions()), MemoryBudget.UNLIMITED);
         try (var hosts = new VirtualHosts(memory, traffic)) {
             var context =

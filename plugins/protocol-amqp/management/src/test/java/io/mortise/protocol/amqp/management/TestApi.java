@@ -39,7 +39,7 @@ public final class TestApi {
     public TestApi() {
         Traffic traffic = new Traffic();
         hosts = new VirtualHosts(memory, traffic);
-        AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1, false);
+        AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
         Usage usage = new Usage(settings, new Limits(memory.definitions()), MemoryBudget.UNLIMITED);
         Counters counters = Counters.in(memory.metrics());
         inside = new ManagementContext(memory, settings, counters, usage, traffic, hosts, List::of);

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.UUID;
 
 /**
- * The defaults of a queue that JMS has created while the setting {@code artemisQueues} was on. Such
+ * The defaults of a queue that a JMS client has created, which are those of Artemis. Such
  * a queue also keeps {@linkplain #GROUP message groups} with one consumer each.
  */
 final class ArtemisQueues {

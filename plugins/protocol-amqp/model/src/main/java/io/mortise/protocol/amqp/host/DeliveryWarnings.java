@@ -26,8 +26,7 @@ public final class DeliveryWarnings {
     private static final int MAX_SUBJECTS = 100;
 
     private static final String ARTEMIS_ADVICE =
-            " Switch on the setting artemisQueues of protocol-amqp, and let JMS create the queue"
-                    + " anew";
+            " Delete the queue when it is empty, and let a JMS client create it";
 
     private final String host;
     private final Map<String, Set<String>> subjectsByMessage = new ConcurrentHashMap<>();

@@ -18,7 +18,6 @@ import io.mortise.spi.plugin.PluginConfig;
  * @param maxConnectionsPerUser the limit of concurrent connections, or -1 for unlimited
  * @param maxConnectionsPerVirtualHost the limit of concurrent connections, or -1 for unlimited
  * @param maxChannelsPerUser the limit across all of a user's connections, or -1 for unlimited
- * @param artemisQueues whether the queues that JMS creates get the defaults of Artemis
  */
 public record AmqpSettings(
         int maxMessageBytes,
@@ -29,8 +28,7 @@ public record AmqpSettings(
         long diskFreeLimitBytes,
         int maxConnectionsPerUser,
         int maxConnectionsPerVirtualHost,
-        int maxChannelsPerUser,
-        boolean artemisQueues) {
+        int maxChannelsPerUser) {
     /**
      * The RabbitMQ version that the plugin emulates and reports. Clients check the product and
      * version: Celery, for example, sets its prefetch count per consumer instead of per channel on
@@ -53,8 +51,7 @@ public record AmqpSettings(
                 Math.max(0, config.integer("diskFreeLimitBytes")),
                 ranged(config, "maxConnectionsPerUser", -1, Integer.MAX_VALUE),
                 ranged(config, "maxConnectionsPerVirtualHost", -1, Integer.MAX_VALUE),
-                ranged(config, "maxChannelsPerUser", -1, Integer.MAX_VALUE),
-                config.flag("artemisQueues"));
+                ranged(config, "maxChannelsPerUser", -1, Integer.MAX_VALUE));
     }
 
     private static int ranged(PluginConfig config, String key, int least, int most) {

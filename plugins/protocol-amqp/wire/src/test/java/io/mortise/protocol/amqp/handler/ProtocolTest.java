@@ -82,7 +82,7 @@ import java.util.concurrent.TimeUnit;
 /** What a client sends and gets, frame by frame, from a broker in memory. */
 class ProtocolTest {
     private static final AmqpSettings SETTINGS =
-            new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1, false);
+            new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
 
     private MemoryBroker broker = new MemoryBroker();
     private final ReceivedFrames frames = new ReceivedFrames();

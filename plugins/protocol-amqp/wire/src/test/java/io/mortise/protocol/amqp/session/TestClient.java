@@ -40,7 +40,7 @@ public final class TestClient {
 
     /** Returns what the clients of one broker share. */
     static Usage usage(MemoryBudget memory) {
-        AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1, false);
+        AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
         return new Usage(settings, new Limits(new MemoryDefinitions()), memory);
     }
 

@@ -20,7 +20,7 @@ import java.util.Map;
 
 class UsageTest {
     private static final AmqpSettings SETTINGS =
-            new AmqpSettings(1, 4_096, 1, 0, 10, 0, 2, 3, 1, false);
+            new AmqpSettings(1, 4_096, 1, 0, 10, 0, 2, 3, 1);
 
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final Limits limits = new Limits(definitions);

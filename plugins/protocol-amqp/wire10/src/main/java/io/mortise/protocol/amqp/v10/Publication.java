@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.v10;
 
+import io.mortise.protocol.amqp.host.DeclaredQueue;
+import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.handler.Router;
 import io.mortise.protocol.amqp.handler.Topology;
@@ -56,11 +58,6 @@ record Publication(
             return targets;
         }
         Amqp10Connection connection = session.connection();
-        if (!connection.services().settings().artemisQueues()) {
-            throw ConditionException.notImplemented(
-                    "a delayed message to a topic in a transaction, without the setting"
-                            + " artemisQueues");
-        }
         connection.enteredHost().warnings().delayedInTransaction(address.key());
         return router().asCopies(connection, targets, keys);
     }
@@ -102,7 +99,24 @@ record Publication(
         BasicProperties shown =
                 router().replies(session.connection())
                         .forOtherProtocols(address.exchange(), properties);
-        router().append(publisher, targets, shown, null, body, callback);
+        router().append(publisher, targets, ranked(shown, targets), null, body, callback);
+    }
+
+    /** Adds the default priority of AMQP 1.0 for a JMS queue of 0.9.0, which has none of its own. */
+    private BasicProperties ranked(BasicProperties given, Targets targets) {
+        if (given.has(Property.PRIORITY)) {
+            return given;
+        }
+        for (String name : targets.queues()) {
+            DeclaredQueue queue = session.connection().enteredHost().queue(name);
+            if (queue != null && queue.isArtemis() && !queue.hasDefaultPriority()) {
+                return given.change()
+                        .number(Property.PRIORITY, DeclaredQueue.DEFAULT_PRIORITY)
+                        .build()
+                        .withLogHeaders(given.logHeaders());
+            }
+        }
+        return given;
     }
 
     /**

@@ -91,7 +91,6 @@ final class PublishReceiver implements ReceivingLink.Receiver {
                 PublishMapping.map(
                         message,
                         connection.handshake().containerId(),
-                        connection.services().settings().artemisQueues(),
                         services.context().clock().wallMillis()),
                 body);
     }

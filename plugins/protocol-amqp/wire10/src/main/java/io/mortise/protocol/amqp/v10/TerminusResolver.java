@@ -171,12 +171,9 @@ final class TerminusResolver {
                         true);
     }
 
-    /** Applies the setting {@code artemisQueues} to a queue or subscription that JMS creates. */
+    /** Gives the defaults of Artemis to a queue or subscription that JMS creates. */
     static DeclaredQueue.Request jmsQueue(
             Amqp10Connection connection, DeclaredQueue.Request plain) {
-        if (!connection.services().settings().artemisQueues()) {
-            return plain;
-        }
         // A stream would not behave like a JMS queue.
         FieldTable typed = connection.enteredHost().typed(plain).arguments();
         return new DeclaredQueue.Request(

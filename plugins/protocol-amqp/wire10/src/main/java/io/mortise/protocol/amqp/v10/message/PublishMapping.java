@@ -61,13 +61,9 @@ public final class PublishMapping {
         this.sent = message.properties();
     }
 
-    /**
-     * Returns the 0-9-1 properties of a message, whose log headers hold the rest of it.
-     *
-     * @param defaultPriority whether any message without a priority gets the default of AMQP 1.0
-     */
+    /** Returns the 0-9-1 properties of a message, whose log headers hold the rest of it. */
     public static BasicProperties map(
-            ReceivedMessage message, String containerId, boolean defaultPriority, long nowMillis) {
+            ReceivedMessage message, String containerId, long nowMillis) {
         var mapping = new PublishMapping(message);
         long due = dueMillis(message, nowMillis);
         SelectorValues values = JmsFields.selectorValues(message, containerId);
@@ -75,7 +71,7 @@ public final class PublishMapping {
             values.put(DELAYED_SINCE, nowMillis);
         }
         mapping.addSections(values);
-        mapping.addProperties(defaultPriority);
+        mapping.addProperties();
         mapping.addLifetime(nowMillis);
         BasicProperties properties =
                 mapping.basic.headers(FieldConversion.toTable(mapping.table)).build();
@@ -153,11 +149,10 @@ public final class PublishMapping {
         table.putAll(message.applicationProperties());
     }
 
-    private void addProperties(boolean defaultPriority) {
+    private void addProperties() {
         basic.number(Property.DELIVERY_MODE, message.header().isDurable() ? 2 : 1);
         // JMS clients omit their default priority, which ranks above 0 to 3.
-        if (defaultPriority
-                || message.header().hasPriority()
+        if (message.header().hasPriority()
                 || message.annotations().containsKey(AnnotationNames.JMS_MESSAGE_TYPE)) {
             basic.number(Property.PRIORITY, message.header().getPriority() & 0xFF);
         }

@@ -118,7 +118,7 @@ class ReceivedMessageTest {
         try {
             message = parse(bytes);
             message.routingKeys(message.to().key());
-            mapped = PublishMapping.map(message, "client", false, 0);
+            mapped = PublishMapping.map(message, "client", 0);
         } catch (ConditionException _) {
             return false;
         }
@@ -138,7 +138,7 @@ class ReceivedMessageTest {
         Map<String, Object> many = new HashMap<>();
         IntStream.range(0, 12_000).forEach(it -> many.put("p" + it, 1L));
         ReceivedMessage message = parse(encode(new ApplicationProperties(many)));
-        assertThatThrownBy(() -> PublishMapping.map(message, "client", false, 0))
+        assertThatThrownBy(() -> PublishMapping.map(message, "client", 0))
                 .hasMessageContaining("encoding of AMQP 0-9-1");
     }
 }

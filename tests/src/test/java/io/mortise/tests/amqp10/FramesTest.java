@@ -257,7 +257,7 @@ class FramesTest extends Amqp10Fixture {
         Source source = new Source().setAddress("refusals");
         for (Attach attach :
                 List.of(
-                        sender(OTHER, new Target().setAddress("/queue/v1")),
+                        sender(OTHER, new Target().setAddress("/unknown/format")),
                         sender(OTHER, new Target().setAddress("$cbs")),
                         sender(
                                 OTHER,

@@ -39,6 +39,9 @@ final class JmsSubscription {
     /** The argument with the topic's address. A queue without it is never replaced or deleted. */
     private static final String TOPIC = "x-mortise-topic";
 
+    /** RabbitMQ's prefix for the queue of a receiver with an address of version 1. */
+    private static final String GENERATED = "amq.gen";
+
     private static final String GLOBAL = "global";
 
     /** The attempts to join a shared subscription whose last consumer keeps leaving. */
@@ -51,6 +54,7 @@ final class JmsSubscription {
     private final boolean shared;
     private final DeclaredQueue.Request wanted;
     private final Binding binding;
+    private final NodeAddress.Kind kind;
     private boolean created;
     private int attempts;
 
@@ -60,6 +64,7 @@ final class JmsSubscription {
         this.connection = link.connection();
         this.topology = link.services().topology();
         this.source = source;
+        this.kind = topic.kind();
         this.shared = FieldConversion.contains(source.getCapabilities(), "shared");
         boolean durable =
                 source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
@@ -70,7 +75,7 @@ final class JmsSubscription {
                                 link,
                                 durable,
                                 FieldConversion.contains(source.getCapabilities(), GLOBAL))
-                        : Names.random("jms.subscriber", link.services().context().random());
+                        : Names.random(kind.isTopic() ? "jms.subscriber" : GENERATED, link.services().context().random());
         FieldTable arguments = FieldTable.of(Map.of(TOPIC, topic.path()));
         this.wanted =
                 new DeclaredQueue.Request(
@@ -256,8 +261,8 @@ final class JmsSubscription {
                         _ ->
                                 topology.declareQueue(
                                         connection,
-                                        TerminusResolver.jmsQueue(connection, wanted),
-                                        true),
+                                        declaration(),
+                                        !isGenerated()),
                         connection.executor())
                 .thenAccept(
                         made -> {
@@ -270,6 +275,14 @@ final class JmsSubscription {
                                                 + "' is in use for another topic");
                             }
                         });
+    }
+
+    private boolean isGenerated() {
+        return wanted.name().startsWith(GENERATED);
+    }
+
+    private DeclaredQueue.Request declaration() {
+        return isGenerated() ? wanted : TerminusResolver.withDefaults(connection, wanted, kind);
     }
 
     private boolean isSame(DeclaredQueue queue) {

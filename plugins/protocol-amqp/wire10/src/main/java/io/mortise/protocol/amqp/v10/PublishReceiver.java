@@ -82,7 +82,7 @@ final class PublishReceiver implements ReceivingLink.Receiver {
                             .formatted(body.readableBytes(), limit));
         }
         services.router().checkUserId(connection, message.userId());
-        NodeAddress address = target == null ? message.to() : target;
+        NodeAddress address = message.address(target);
         return new Publication(
                 link.session(),
                 delivery,
@@ -137,7 +137,7 @@ final class PublishReceiver implements ReceivingLink.Receiver {
         publication.record(targets);
         if (unroutable) {
             link.settle(delivery, Released.getInstance());
-            if (target != null && target.isQueue()) {
+            if (target != null && target.isOneQueue()) {
                 link.fail(
                         new ConditionException(
                                 AmqpError.RESOURCE_DELETED,

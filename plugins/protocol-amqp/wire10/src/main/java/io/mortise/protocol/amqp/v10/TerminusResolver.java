@@ -69,7 +69,7 @@ final class TerminusResolver {
             NodeAddress address = NodeAddress.parse(target.getAddress(), kind);
             link.services().router().exchange(link.connection(), address.exchange());
             CompletionStage<?> found =
-                    address.isQueue() ? findOrCreate(link.connection(), address) : Link.DONE;
+                    address.isOneQueue() ? findOrCreate(link.connection(), address) : Link.DONE;
             link.await(found, _ -> link.open(target, new PublishReceiver(link, address)));
         }
     }
@@ -119,7 +119,7 @@ final class TerminusResolver {
             int priority) {
         Amqp10Connection connection = link.connection();
         if (!address.isQueue()) {
-            if (!address.kind().isTopic()) {
+            if (!address.isSubscribable()) {
                 throw ConditionException.invalid(
                         "cannot consume from the exchange '"
                                 + address.exchange()
@@ -148,33 +148,28 @@ final class TerminusResolver {
     }
 
     /**
-     * Checks that a queue exists, or creates a missing JMS queue. An existing queue is never
-     * declared again.
+     * Checks that a queue exists, or creates a missing one if its address allows that. An existing
+     * queue is never declared again.
      */
     static CompletionStage<?> findOrCreate(Amqp10Connection connection, NodeAddress address) {
         VirtualHost host = connection.enteredHost();
         if (host.queue(address.key()) != null) {
             return Link.DONE;
         }
-        if (!address.createsQueue()) {
+        if (!address.createsQueueAtAttach()) {
             throw Topology.missing(host, address.key());
         }
-        return connection
-                .services()
-                .topology()
-                .declareQueue(
-                        connection,
-                        jmsQueue(
-                                connection,
-                                new DeclaredQueue.Request(
-                                        address.key(), true, false, null, FieldTable.EMPTY)),
-                        true);
+        var plain = new DeclaredQueue.Request(address.key(), true, false, null, FieldTable.EMPTY);
+        return connection.services().topology().declareQueue(connection, withDefaults(connection, plain, address.kind()), true);
     }
 
-    /** Gives the defaults of Artemis to a queue or subscription that JMS creates. */
-    static DeclaredQueue.Request jmsQueue(
-            Amqp10Connection connection, DeclaredQueue.Request plain) {
-        // A stream would not behave like a JMS queue.
+    /**
+     * Applies the virtual host's queue type, and the defaults of Artemis if the client uses JMS.
+     *
+     * @param kind the kind of node that the client expects
+     */
+    static DeclaredQueue.Request withDefaults(Amqp10Connection connection, DeclaredQueue.Request plain, NodeAddress.Kind kind) {
+        // A stream would not behave like a queue.
         FieldTable typed = connection.enteredHost().typed(plain).arguments();
         return new DeclaredQueue.Request(
                 plain.name(),
@@ -182,7 +177,7 @@ final class TerminusResolver {
                 plain.autoDelete(),
                 plain.owner(),
                 StreamArguments.isStream(typed) ? plain.arguments() : typed,
-                true);
+                kind != NodeAddress.Kind.UNSPECIFIED);
     }
 
     private static Map<Symbol, Object> lifetime() {

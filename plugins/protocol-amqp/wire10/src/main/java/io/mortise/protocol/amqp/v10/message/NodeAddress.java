@@ -19,8 +19,9 @@ import java.util.List;
  * the default exchange.
  *
  * @param kind the kind of node that a JMS client expects there
+ * @param form what the notation of the address implies for a link
  */
-public record NodeAddress(String exchange, String key, Kind kind) {
+public record NodeAddress(String exchange, String key, Kind kind, Form form) {
     private static final int MAX_NAME_BYTES = 255;
 
     /** The kinds of JMS destinations, in the order of their codes in message annotations. */
@@ -65,6 +66,22 @@ public record NodeAddress(String exchange, String key, Kind kind) {
         }
     }
 
+    /** The notations of addresses. All but the first are RabbitMQ's version 1. */
+    public enum Form {
+        /** Names a node that must exist. */
+        EXISTING,
+        /** Names a queue that is created when a link attaches to it. */
+        DECLARED,
+        /** Names an exchange and a key, which a receiver reads through a queue of its own. */
+        BOUND,
+        /** Like {@link #BOUND}, but the routing key of a message is its subject. */
+        KEY_IN_SUBJECT
+    }
+
+    public NodeAddress(String exchange, String key, Kind kind) {
+        this(exchange, key, kind, Form.EXISTING);
+    }
+
     public NodeAddress {
         checkName(exchange);
         checkName(key);
@@ -76,7 +93,7 @@ public record NodeAddress(String exchange, String key, Kind kind) {
     }
 
     /**
-     * Parses an address in the format of RabbitMQ 4, or the plain name of a queue or topic.
+     * Parses an address in either of RabbitMQ's formats, or the plain name of a queue or topic.
      *
      * @throws ConditionException if it is invalid
      */
@@ -88,23 +105,52 @@ public record NodeAddress(String exchange, String key, Kind kind) {
             throw ConditionException.notImplemented("claims-based security; log in with SASL");
         }
         if (!text.startsWith("/")) {
-            return new NodeAddress(
-                    kind.isTopic() ? Exchange.AMQ_TOPIC : Exchange.DEFAULT, text, kind);
+            return kind.isTopic()
+                    ? new NodeAddress(Exchange.AMQ_TOPIC, text, kind)
+                    : new NodeAddress(Exchange.DEFAULT, text, kind, Form.DECLARED);
         }
         String[] parts = text.split("/", 5);
         boolean named = parts.length > 2 && !parts[2].isEmpty();
         if (named && parts[1].equals("queues") && parts.length == 3) {
-            // A JMS client also uses such an address for replies, which must not create a queue.
-            return new NodeAddress(
-                    Exchange.DEFAULT,
-                    decode(parts[2]),
-                    kind == Kind.UNSPECIFIED ? kind : Kind.TEMPORARY_QUEUE);
+            return ofExistingQueue(decode(parts[2]), kind);
         }
         if (named && parts[1].equals("exchanges") && parts.length <= 4) {
             return new NodeAddress(
                     decode(parts[2]), parts.length == 4 ? decode(parts[3]) : "", kind);
         }
-        throw ConditionException.notImplemented(
+        return parseVersion1(text, kind);
+    }
+
+    private static NodeAddress ofExistingQueue(String name, Kind kind) {
+        // A JMS client also uses such an address for replies, which must not create a queue.
+        return new NodeAddress(Exchange.DEFAULT, name, kind == Kind.UNSPECIFIED ? kind : Kind.TEMPORARY_QUEUE);
+    }
+
+    /** In this format only the slash is percent-encoded. */
+    private static NodeAddress parseVersion1(String text, Kind kind) {
+        String[] parts = text.replaceFirst("^/amq/queue/", "/queues/").split("/", 5);
+        String type = parts[1];
+        String name = parts.length > 2 ? parts[2].replace("%2F", "/") : "";
+        if (parts.length == 2 && type.equals("queue")) {
+            return new NodeAddress(Exchange.DEFAULT, "", kind, Form.KEY_IN_SUBJECT);
+        }
+        if (parts.length == 4 && type.equals("exchange")) {
+            return new NodeAddress(name, parts[3].replace("%2F", "/"), kind, Form.BOUND);
+        }
+        if (parts.length != 3 || name.isEmpty()) {
+            throw unknownFormat(text);
+        }
+        return switch (type) {
+            case "queue" -> new NodeAddress(Exchange.DEFAULT, name, kind, Form.DECLARED);
+            case "queues" -> ofExistingQueue(name, kind);
+            case "topic" -> new NodeAddress(Exchange.AMQ_TOPIC, name, kind, Form.BOUND);
+            case "exchange" -> new NodeAddress(name, "", kind, Form.KEY_IN_SUBJECT);
+            default -> throw unknownFormat(text);
+        };
+    }
+
+    private static ConditionException unknownFormat(String text) {
+        return ConditionException.notImplemented(
                 "the address '"
                         + text
                         + "'; use /queues/QUEUE or /exchanges/EXCHANGE/KEY, with percent-encoded"
@@ -160,6 +206,29 @@ public record NodeAddress(String exchange, String key, Kind kind) {
 
     /** Returns true for a JMS queue, which is created when it is first used. */
     public boolean createsQueue() {
-        return isQueue() && kind == Kind.QUEUE;
+        return isQueue() && kind == Kind.QUEUE && !key.isEmpty();
+    }
+
+    /**
+     * Returns true if a link creates the queue when it attaches. A missing temporary queue belongs
+     * to a requester that has disconnected, and is not created.
+     */
+    public boolean createsQueueAtAttach() {
+        return createsQueue() || (form == Form.DECLARED && kind == Kind.UNSPECIFIED && !key.startsWith("amq."));
+    }
+
+    /** Returns true if this is the address of one queue, whatever the subject of a message is. */
+    public boolean isOneQueue() {
+        return isQueue() && form != Form.KEY_IN_SUBJECT;
+    }
+
+    /** Returns true if a receiver of this exchange gets a queue of its own. */
+    public boolean isSubscribable() {
+        return kind.isTopic() || form != Form.EXISTING;
+    }
+
+    /** Returns the address of a message with the given subject. */
+    NodeAddress forSubject(@Nullable String subject) {
+        return form == Form.KEY_IN_SUBJECT ? new NodeAddress(exchange, subject == null ? "" : subject, kind) : this;
     }
 }

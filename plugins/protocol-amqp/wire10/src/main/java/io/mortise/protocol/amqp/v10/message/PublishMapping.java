@@ -200,6 +200,9 @@ public final class PublishMapping {
                             text,
                             NodeAddress.Kind.ofAnnotation(
                                     message.annotations().get(AnnotationNames.JMS_REPLY_TO)));
+            if (address.form() == NodeAddress.Form.KEY_IN_SUBJECT) {
+                return text;
+            }
             if (address.isQueue()) {
                 return address.key();
             }

@@ -213,8 +213,17 @@ public final class ReceivedMessage {
         return id == null || id.getLength() == 0 ? null : new String(id.asByteArray(), UTF_8);
     }
 
+    /**
+     * Returns the address to which the message is sent.
+     *
+     * @param target the address of its link, or null if the link has none
+     */
+    public NodeAddress address(@Nullable NodeAddress target) {
+        return (target == null ? to() : target).forSubject(properties.getSubject());
+    }
+
     /** Returns the address in the property {@code to}, or throws if there is none. */
-    public NodeAddress to() {
+    private NodeAddress to() {
         if (properties.getTo() == null) {
             throw new ConditionException(
                     AmqpError.PRECONDITION_FAILED,

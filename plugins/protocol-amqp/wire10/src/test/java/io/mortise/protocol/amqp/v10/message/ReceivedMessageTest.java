@@ -117,7 +117,7 @@ class ReceivedMessageTest {
         BasicProperties mapped;
         try {
             message = parse(bytes);
-            message.routingKeys(message.to().key());
+            message.routingKeys(message.address(null).key());
             mapped = PublishMapping.map(message, "client", 0);
         } catch (ConditionException _) {
             return false;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
@@ -38,17 +40,21 @@ public final class ReplyAddresses {
     private static final int MAX_BINARY_ID_BYTES = (255 - BINARY_ID.length()) / 2;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
+
+    /** The correlation id that a request gets if it has none, by which its replies are recognized. */
+    private static final String SUBSTITUTE_ID = "amq.reply";
+
     private static final String TEMPORARY_TOPIC = "/exchanges/jms.temporary-";
 
     /** A reply, with its key in {@code amq.topic}. */
     public record Reply(String key, BasicProperties properties) {}
 
-    private record Request(String responder, String address, @Nullable String correlationId) {}
+    private record Request(String responder, String address, String correlationId) {}
 
     private final VirtualHost host;
 
     /** The deliveries of other protocols' requests, oldest first. Guarded by itself. */
-    private final SequencedMap<Request, Long> expected = new LinkedHashMap<>();
+    private final SequencedSet<Request> expected = new LinkedHashSet<>();
 
     /** Spares publishers the look-up and the lock until the first such request. */
     private volatile boolean expectsAny;
@@ -89,39 +95,39 @@ public final class ReplyAddresses {
     /**
      * Remembers another protocol's request that a 0-9-1 consumer gets.
      *
-     * @return the properties for that consumer, which show a binary correlation id as text
+     * @return the properties for that consumer, which always have a correlation id as text
      */
     public BasicProperties expect(String user, BasicProperties request) {
-        BasicProperties shown = request;
-        FieldValue binary = request.headers().get(HeaderNames.CORRELATION_ID);
-        if (!request.has(Property.CORRELATION_ID)
-                && binary != null
-                && binary.value() instanceof LongString id
-                && id.bytes().length <= MAX_BINARY_ID_BYTES) {
-            shown =
-                    request.change()
-                            .text(Property.CORRELATION_ID, BINARY_ID + HEX.formatHex(id.bytes()))
-                            .build();
-        }
-        var key =
-                new Request(
-                        user,
-                        Objects.requireNonNull(shown.text(Property.REPLY_TO)),
-                        shown.text(Property.CORRELATION_ID));
+        String id = correlationId(request);
+        var key = new Request(user, Objects.requireNonNull(request.text(Property.REPLY_TO)), id);
         synchronized (expected) {
             expectsAny = true;
-            expected.putLast(key, expected.getOrDefault(key, 0L) + 1);
+            expected.addLast(key);
             if (expected.size() > MAX_EXPECTED) {
-                expected.pollFirstEntry();
+                expected.removeFirst();
             }
         }
-        return shown;
+        return request.has(Property.CORRELATION_ID)
+                ? request
+                : request.change().text(Property.CORRELATION_ID, id).build();
+    }
+
+    private static String correlationId(BasicProperties request) {
+        String text = request.text(Property.CORRELATION_ID);
+        if (text != null) {
+            return text;
+        }
+        FieldValue binary = request.headers().get(HeaderNames.CORRELATION_ID);
+        return binary != null
+                        && binary.value() instanceof LongString id
+                        && id.bytes().length <= MAX_BINARY_ID_BYTES
+                ? BINARY_ID + HEX.formatHex(id.bytes())
+                : SUBSTITUTE_ID;
     }
 
     /**
      * Returns a message to the default exchange as a reply, or null if its key is the name of a
-     * queue, or if it answers no request that the user got. A request without a correlation id has
-     * one reply.
+     * queue, or if it answers no request that the user got.
      */
     public @Nullable Reply asReply(String user, String queue, BasicProperties message) {
         if (!expectsAny || host.queue(queue) != null) {
@@ -129,19 +135,17 @@ public final class ReplyAddresses {
         }
         String id = message.text(Property.CORRELATION_ID);
         synchronized (expected) {
-            if (id != null && expected.containsKey(new Request(user, queue, id))) {
-                return new Reply(Addresses.sharedKey(queue), withBinaryId(message, id));
-            }
-            var withoutId = new Request(user, queue, null);
-            if (!expected.containsKey(withoutId)) {
+            if (id == null || !expected.contains(new Request(user, queue, id))) {
                 return null;
             }
-            expected.computeIfPresent(withoutId, (_, count) -> count > 1 ? count - 1 : null);
-            return new Reply(Addresses.sharedKey(queue), message);
         }
+        return new Reply(Addresses.sharedKey(queue), withOriginalId(message, id));
     }
 
-    private static BasicProperties withBinaryId(BasicProperties reply, String id) {
+    private static BasicProperties withOriginalId(BasicProperties reply, String id) {
+        if (id.equals(SUBSTITUTE_ID)) {
+            return reply.change().text(Property.CORRELATION_ID, null).build();
+        }
         if (!BINARY_ID_TEXT.matcher(id).matches()) {
             return reply;
         }

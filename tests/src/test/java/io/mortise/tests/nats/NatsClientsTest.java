@@ -168,6 +168,13 @@ class NatsClientsTest {
                 .contains("JetStream is not supported");
     }
 
+    @Test
+    void theGreetingHasTheAddressOfTheClient() throws Exception {
+        try (Connection client = Nats.connect(options().userInfo("service", "secret").build())) {
+            assertThat(client.getServerInfo().getClientIp()).isEqualTo("127.0.0.1");
+        }
+    }
+
     private static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.nats;
 
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.mortise.connections.ServedLoops;
@@ -89,28 +91,33 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming, Aut
         var client = new NatsConnection(accepted, loops.accept(accepted), this);
         accepted.channel().pipeline().addLast(new NatsHandler(client));
         if (!accepted.greeted()) {
-            client.write(info(accepted.encrypted()));
+            client.write(info(accepted.encrypted(), accepted.remote().getAddress()));
         }
     }
 
     @Override
     public byte[] greetingBeforeTls(String listener) {
-        return settings.tlsFirstListeners().contains(listener) ? new byte[0] : info(true);
+        return settings.tlsFirstListeners().contains(listener) ? new byte[0] : info(true, null);
     }
 
-    /** Always asks for a login, because some clients would otherwise omit their credentials. */
-    private byte[] info(boolean tls) {
+    /**
+     * Always asks for a login, because some clients would otherwise omit their credentials.
+     *
+     * @param client the client's address, or null if it is unknown
+     */
+    private byte[] info(boolean tls, @Nullable InetAddress client) {
+        String clientIp = client == null ? "" : ",\"client_ip\":\"" + NetUtil.toAddressString(client) + '"';
         return """
         INFO {"server_id":"%s","server_name":"mortise","version":"%s","proto":1,\
         "headers":true,"auth_required":true,"tls_required":%s,\
-        "max_payload":%s,"client_id":%s}\r
+        "max_payload":%s,"client_id":%s%s}\r
         """
                 .formatted(
                         broker().clusterId(),
                         COMPATIBLE_VERSION,
                         tls,
                         settings.maxPayloadBytes(),
-                        lastClientId.incrementAndGet())
+                        lastClientId.incrementAndGet(), clientIp)
                 .getBytes(US_ASCII);
     }
 

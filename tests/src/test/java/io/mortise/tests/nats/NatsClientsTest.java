@@ -175,6 +175,15 @@ class NatsClientsTest {
         }
     }
 
+    @Test
+    void aFilterThatDiffersAfterItsWildcardIsNoResponder() throws Exception {
+        assertThat(logIn("service").flush("SUB users.*.get 1")).isEmpty();
+        try (Connection client = Nats.connect(options().userInfo("service", "secret").reportNoResponders().build())) {
+            assertThatThrownBy(() -> client.requestWithTimeout("users.7.delete", null, JavaService.TIMEOUT).get())
+                    .hasMessageContaining("503");
+        }
+    }
+
     private static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }

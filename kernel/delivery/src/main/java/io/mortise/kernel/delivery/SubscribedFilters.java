@@ -19,15 +19,15 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * look-up takes no lock. Thread-safe.
  *
  * <p>A filter is counted under its levels before the first wildcard, and the number of levels that
- * it matches. An address is looked up under each of its prefixes. Levels after a wildcard are
- * ignored, which can only cause false positives. A filter that begins with a wildcard would then
- * match every address, so those are kept as text and compared one by one.
+ * it matches. An address is looked up under each of its prefixes. That cannot express a level after
+ * a wildcard, as in {@code users/+/get}, so such filters are kept as text under the same prefix, and
+ * compared one by one. So are the filters that begin with a wildcard.
  */
 public final class SubscribedFilters {
     private static final int INDEX_BITS = 16;
     private static final int ANY_DEPTH = -1;
 
-    /** With more filters that begin with a wildcard, every address of the tenant may match. */
+    /** With more compared filters under one prefix, every address below it may match. */
     private static final int MAX_COMPARED = 256;
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(1 << INDEX_BITS);
@@ -35,8 +35,8 @@ public final class SubscribedFilters {
     /** The exact number of the sessions' filters that begin with a wildcard, if there are any. */
     private final Map<TenantId, Integer> wildcardSubscriptions = new ConcurrentHashMap<>();
 
-    /** The filters that begin with a wildcard, each with the number of its subscriptions. */
-    private final Map<TenantId, Map<String, Integer>> leadingWildcards = new ConcurrentHashMap<>();
+    /** The compared filters by the hash of their prefix, each with its number of subscriptions. */
+    private final Map<Long, Map<String, Integer>> compared = new ConcurrentHashMap<>();
 
     public void add(TenantId tenant, AddressFilter filter) {
         count(tenant, filter, 1);
@@ -59,21 +59,14 @@ public final class SubscribedFilters {
 
     private void count(TenantId tenant, AddressFilter filter, int change) {
         byte[] text = filter.text().getBytes(UTF_8);
-        if (text[0] == '+' || text[0] == '#') {
-            leadingWildcards.compute(
-                    tenant,
-                    (_, known) -> {
-                        Map<String, Integer> filters =
-                                known == null ? new ConcurrentHashMap<>() : known;
-                        filters.merge(filter.text(), change, (a, b) -> a + b == 0 ? null : a + b);
-                        return filters.isEmpty() ? null : filters;
-                    });
-            return;
-        }
         long prefix = tenant.name().hashCode();
         int at = 0;
         for (; at < text.length && text[at] != '+' && text[at] != '#'; at++) {
             prefix = mix(prefix, text[at]);
+        }
+        if (at == 0 || hasLiteralLevel(text, at)) {
+            countCompared(prefix, filter.text(), change);
+            return;
         }
         int depth = text[text.length - 1] == '#' ? ANY_DEPTH : AddressText.levels(text);
         long key = mix(at == text.length ? mix(prefix, '/') : prefix, depth);
@@ -81,22 +74,42 @@ public final class SubscribedFilters {
         counts.addAndGet(index(key << INDEX_BITS), change);
     }
 
+    /** Returns true if a level after the wildcard at {@code from} is no wildcard, or is empty. */
+    private static boolean hasLiteralLevel(byte[] filter, int from) {
+        for (int at = from + 1; at < filter.length; at += 2) {
+            if (at + 1 == filter.length || (filter[at + 1] != '+' && filter[at + 1] != '#')) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void countCompared(long prefix, String filter, int change) {
+        compared.compute(
+                prefix,
+                (_, known) -> {
+                    Map<String, Integer> filters = known == null ? new ConcurrentHashMap<>(1) : known;
+                    filters.merge(filter, change, (a, b) -> a + b == 0 ? null : a + b);
+                    return filters.isEmpty() ? null : filters;
+                });
+    }
+
     /** Returns false only if no filter of the tenant matches. */
     public boolean mayMatch(TenantId tenant, Address address) {
         int depth = AddressText.levels(address.bytes());
-        long prefix = tenant.name().hashCode();
-        boolean found = false;
+        long root = tenant.name().hashCode();
+        long prefix = root;
         for (byte next : address.bytes()) {
             prefix = mix(prefix, next);
-            found = found || (next == '/' && hasPrefix(prefix, depth));
+            if (next == '/' && (hasPrefix(prefix, depth) || matchesCompared(prefix, address))) {
+                return true;
+            }
         }
-        return found
-                || hasPrefix(mix(prefix, '/'), depth)
-                || matchesLeadingWildcard(tenant, address);
+        return hasPrefix(mix(prefix, '/'), depth) || matchesCompared(root, address);
     }
 
-    private boolean matchesLeadingWildcard(TenantId tenant, Address address) {
-        Map<String, Integer> filters = leadingWildcards.get(tenant);
+    private boolean matchesCompared(long prefix, Address address) {
+        Map<String, Integer> filters = compared.get(prefix);
         if (filters == null) {
             return false;
         }

@@ -184,6 +184,22 @@ class NatsClientsTest {
         }
     }
 
+    @Test
+    void aRequestIsEitherStoredOrReportedAsUnanswered() throws Exception {
+        WireClient client = logIn("service");
+
+        assertThat(client.flush("SUB r.* 1|PUB unheard r.1 2|hi")).singleElement().asString().contains("NATS/1.0 503");
+        assertThat(broker.broker().topics().find(TenantId.DEFAULT, "unheard")).isNull();
+
+        assertThat(client.flush("PUB unheard elsewhere 2|hi")).isEmpty();
+        assertThat(broker.broker().topics().find(TenantId.DEFAULT, "unheard")).isNotNull();
+
+        assertThat(logIn("ann").flush("SUB _INBOX.ann.a.* 1|PUB forbidden _INBOX.ann.a.1 2|hi"))
+                .singleElement()
+                .asString()
+                .contains("Permissions Violation");
+    }
+
     private static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }

@@ -20,8 +20,7 @@ import java.util.function.Consumer;
 final class Answers {
     /** Receives the results of publishes in order. */
     interface Listener {
-        void published(
-                Address address, @Nullable Address unansweredInbox, @Nullable Refusal refusal);
+        void published(Address address, @Nullable Refusal refusal);
 
         /** Called after one or more commands were answered. */
         void answered();
@@ -53,15 +52,10 @@ final class Answers {
         return entries.size();
     }
 
-    /**
-     * Reserves the answer of a publish, and returns its callback.
-     *
-     * @param unansweredInbox the reply address of a request without subscribers, or null
-     */
-    Session.PublishCallback publishing(Address address, @Nullable Address unansweredInbox) {
+    /** Reserves the answer of a publish, and returns its callback. */
+    Session.PublishCallback publishing(Address address) {
         Entry entry = add();
         entry.address = address;
-        entry.unansweredInbox = unansweredInbox;
         return entry;
     }
 
@@ -103,7 +97,7 @@ final class Answers {
             if (entry.task == null) {
                 for (long i = 0; i <= entry.merged; i++) {
                     listener.published(
-                            requireNonNull(entry.address), entry.unansweredInbox, entry.refusal);
+                            requireNonNull(entry.address), entry.refusal);
                 }
             } else {
                 entry.task.run();
@@ -142,7 +136,6 @@ final class Answers {
     private static final class Entry implements Session.PublishCallback {
         private @Nullable Answers owner;
         private @Nullable Address address;
-        private @Nullable Address unansweredInbox;
         private @Nullable Refusal refusal;
         private @Nullable Runnable task;
         private boolean complete;
@@ -151,7 +144,7 @@ final class Answers {
         private long merged;
 
         boolean isConfirmation() {
-            return complete && task == null && refusal == null && unansweredInbox == null;
+            return complete && task == null && refusal == null;
         }
 
         @Override
@@ -164,7 +157,6 @@ final class Answers {
         void clear() {
             owner = null;
             address = null;
-            unansweredInbox = null;
             refusal = null;
             task = null;
             complete = false;

@@ -133,14 +133,20 @@ final class NatsConnection extends OpenConnection
     }
 
     boolean mayRead(AddressFilter filter) {
+        return may(Operation.READ, filter.text());
+    }
+
+    boolean mayWrite(Address address) {
+        return may(Operation.WRITE, address.toString());
+    }
+
+    private boolean may(Operation operation, String name) {
         return server.broker()
                 .security()
                 .allowed(
                         principal,
                         connection().remote().getAddress().getHostAddress(),
-                        Operation.READ,
-                        ResourceType.TOPIC,
-                        filter.text());
+                        operation, ResourceType.TOPIC, name);
     }
 
     Session session() {
@@ -388,16 +394,13 @@ final class NatsConnection extends OpenConnection
 
     @Override
     public void published(
-            Address address, @Nullable Address unansweredInbox, @Nullable Refusal refusal) {
+            Address address, @Nullable Refusal refusal) {
         if (refusal == null) {
             loop.countPublish();
         } else {
             connection().meter().refused(refusal);
         }
         answer(refusal == null ? null : NatsError.ofPublish(address, refusal));
-        if (refusal == null && unansweredInbox != null) {
-            subscriber.sendNoResponders(unansweredInbox);
-        }
     }
 
     @Override

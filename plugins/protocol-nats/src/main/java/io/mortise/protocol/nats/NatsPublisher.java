@@ -61,20 +61,35 @@ final class NatsPublisher {
             client.fail(NatsError.PUBLISH_SUBJECT);
         } else if (isJetStream(address.bytes())) {
             refuseJetStream(command.text(0), reply);
+        } else if (reply != null && hasNoResponders(address, reply)) {
+            reportNoResponders(reply);
         } else {
-            Address unansweredInbox = reply != null && hasNoResponders(address) ? reply : null;
             ByteBuf payload = in.retainedSlice(index + headerBytes, bodyBytes - headerBytes);
             client.session()
                     .publish(
                             new Message(address, payload, headers, QOS, false, -1),
-                            answers.publishing(address, unansweredInbox));
+                            answers.publishing(address));
         }
     }
 
-    private boolean hasNoResponders(Address address) {
+    /**
+     * Returns true if a request is answered with status 503 instead of being stored. A request that
+     * the user may not publish takes the usual way, to its refusal.
+     */
+    private boolean hasNoResponders(Address address, Address reply) {
         return client.options().noResponders()
                 && server.settings().noResponders()
-                && !server.broker().sessions().hasSubscribers(client.principal().tenant(), address);
+                && !server.broker().sessions().hasSubscribers(client.principal().tenant(), address)
+                && subscriber.hasInbox(reply)
+                && client.mayWrite(address);
+    }
+
+    private void reportNoResponders(Address reply) {
+        answers.then(
+                () -> {
+                    client.answer(null);
+                    subscriber.sendNoResponders(reply);
+                });
     }
 
     /** Returns null if the header block is invalid. */

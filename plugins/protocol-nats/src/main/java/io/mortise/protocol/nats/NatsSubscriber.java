@@ -264,6 +264,11 @@ final class NatsSubscriber implements Receiver {
         return true;
     }
 
+    /** Returns true if the client has a subscription that would get status 503 for this inbox. */
+    boolean hasInbox(Address inbox) {
+        return table.ofInbox(inbox) != null;
+    }
+
     /** Sends status 503 to the client's own inbox. Returns false if it has no such subscription. */
     boolean sendNoResponders(Address inbox) {
         Sid sid = table.ofInbox(inbox);

@@ -161,7 +161,20 @@ class JavaClientTest {
     }
 
     @Test
-    void namespacesKeepTopicsApart() throws Exception {
+    void clientsOfDifferentNamespacesMeet() throws Exception {
+        bed.producer(bed.configuration().setNamespace("west")).send(message("common", "west").build());
+        producer.send(message("common", "none").build());
+
+        SimpleConsumer north =
+                bed.simple(bed.configuration().setNamespace("north"), "common", "common", FilterExpression.SUB_ALL);
+
+        assertThat(only(north, 2)).containsExactlyInAnyOrder("west", "none");
+        assertThat(bed.broker.broker().topics().find(TenantId.DEFAULT, "west.common")).isNull();
+    }
+
+    @Test
+    void aTopicThatExistsUnderANamespaceStaysApart() throws Exception {
+        bed.topic("east%spaced", 1, "NORMAL");
         bed.producer(bed.configuration().setNamespace("east"))
                 .send(message("spaced", "east").build());
         producer.send(message("spaced", "none").build());

@@ -355,8 +355,6 @@ class RemotingPopTest {
             log.await("exceeded retryMaxTimes");
             bed.admin().createAndUpdateTopicConfig(broker(), new TopicConfig("warned", 1, 2));
             log.await("only 1 of the 2 partitions");
-            bed.simple(bed.configuration().setNamespace("live"), "warned", "warned", like);
-            log.await("with a namespace uses topic 'live%warned'");
         }
     }
 

@@ -52,14 +52,6 @@ public final class Warnings {
                 topic.name());
     }
 
-    /** Warns that a gRPC client uses a namespace, which RocketMQ would ignore. */
-    public void namespaceUsed(String topic) {
-        warn(
-                "A gRPC client with a namespace uses topic '{}'. Unlike in RocketMQ, clients"
-                        + " without that namespace use another topic",
-                topic);
-    }
-
     /** Warns that a topic has fewer read queues than partitions. */
     public void partitionsHidden(Topic topic, int readQueues) {
         warn(

@@ -68,11 +68,8 @@ record ClientMethods(Services services, RequestResolver lookups) {
                 !endpoints.isEmpty(),
                 Code.ILLEGAL_ACCESS_POINT,
                 "the request contains no endpoints");
-        String name = resource.fullName();
+        String name = request.session().names().topic(resource);
         Topic topic = services.catalog().find(request.caller(), Operation.DESCRIBE, name);
-        if (!resource.namespace().isEmpty()) {
-            services.warnings().namespaceUsed(name);
-        }
         if (topic != null) {
             TopicSettings settings = services.catalog().settings(topic);
             return new Route(settings, settings.readQueues(topic), settings.writeQueues(topic));

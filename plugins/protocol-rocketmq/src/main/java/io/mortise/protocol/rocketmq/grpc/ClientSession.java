@@ -152,8 +152,12 @@ final class ClientSession implements HalfMessages.Checker {
         before.close();
     }
 
+    ResourceNames names() {
+        return new ResourceNames(services, caller.tenant());
+    }
+
     private GroupId group(Resource name) {
-        return new GroupId(caller.tenant(), name.fullName());
+        return new GroupId(caller.tenant(), names().group(name));
     }
 
     private void detach() {
@@ -172,10 +176,10 @@ final class ClientSession implements HalfMessages.Checker {
      * producer group.
      */
     void produces(Resource topic) {
-        String name = topic.fullName();
+        String name = names().topic(topic);
         Producing known = producing.get(name);
         if (known == null ? producing.size() < MAX_TOPICS : known.registration == null) {
-            producing.put(name, new Producing(topic, join(group(topic))));
+            producing.put(name, new Producing(topic, join(new GroupId(caller.tenant(), name))));
         }
     }
 

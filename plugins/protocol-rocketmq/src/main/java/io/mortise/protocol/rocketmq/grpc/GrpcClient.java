@@ -378,9 +378,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                                 each ->
                                         sources.add(
                                                 new Source(
-                                                        each.topic().fullName(),
+                                                        session.names().topic(each.topic()),
                                                         "group "
-                                                                + settings.group().fullName()
+                                                                + session.names().group(settings.group())
                                                                 + ", "
                                                                 + each.filter().expression())));
             }

@@ -124,9 +124,13 @@ final class GrpcMapping {
         return type;
     }
 
-    /** Validates and converts a producer's message. */
+    /**
+     * Validates and converts a producer's message.
+     *
+     * @param topic the name of its topic, which serves as the producer group of a transaction
+     */
     static RocketMessage fromClient(
-            Message message, DecodedBody body, InetSocketAddress from, long nowMillis) {
+            Message message, String topic, DecodedBody body, InetSocketAddress from, long nowMillis) {
         check(message);
         Map<String, String> properties = new LinkedHashMap<>(message.userProperties());
         put(properties, Properties.TAGS, message.tag());
@@ -141,7 +145,7 @@ final class GrpcMapping {
         }
         if (message.type() == MessageType.TRANSACTION) {
             properties.put(Properties.TRANSACTIONAL, "true");
-            properties.put(Properties.PRODUCER_GROUP, message.topic().fullName());
+            properties.put(Properties.PRODUCER_GROUP, topic);
             if (message.recoveryMillis() > 0) {
                 properties.put(
                         Properties.CHECK_IMMUNITY_SECONDS,

@@ -61,7 +61,7 @@ record GrpcMember(ClientSession session, String clientId, ClientSettings setting
     public Map<String, Map<String, ?>> subscriptionTable() {
         Map<String, Map<String, ?>> table = new HashMap<>();
         for (ClientSettings.Subscription each : settings.subscriptions()) {
-            String topic = each.topic().fullName();
+            String topic = session.names().topic(each.topic());
             Requests.FilterExpression filter = each.filter();
             String expression = filter.expression().isBlank() ? "*" : filter.expression();
             table.put(

@@ -48,7 +48,7 @@ record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
     private void receive(Request request, Requests.ReceiveMessage receive, long waitMillis) {
         GroupId group = lookups.group(request, receive.group());
         services.groups().requireConsuming(group);
-        String name = receive.topic().fullName();
+        String name = request.session().names().topic(receive.topic());
         Topic topic = services.catalog().find(request.caller(), Operation.READ, name);
         if (topic == null) {
             if (!request.session().expectsTopics()

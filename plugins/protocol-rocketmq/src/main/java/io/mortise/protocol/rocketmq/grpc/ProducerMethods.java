@@ -28,7 +28,7 @@ record ProducerMethods(Services services) {
         List<Message> messages = Requests.SendMessage.read(request.bytes()).messages();
         require(!messages.isEmpty(), Code.MESSAGE_CORRUPTED, "the request contains no messages");
         Message first = messages.getFirst();
-        String name = first.topic().fullName();
+        String name = request.session().names().topic(first.topic());
         Topic topic = services.catalog().find(request.caller(), Operation.WRITE, name);
         MessageType type = GrpcMapping.typeOf(first);
         List<RocketMessage> converted = convert(request, messages, type);
@@ -84,7 +84,7 @@ record ProducerMethods(Services services) {
             }
             DecodedBody body = DecodedBody.of(each, room);
             RocketMessage message =
-                    GrpcMapping.fromClient(each, body, request.session().client().remote(), now);
+                    GrpcMapping.fromClient(each, request.session().names().topic(each.topic()), body, request.session().client().remote(), now);
             room -= body.chargedBytes();
             if (room < 0) {
                 throw new StatusException(
@@ -116,7 +116,7 @@ record ProducerMethods(Services services) {
 
     void endTransaction(Request request) {
         var end = Requests.EndTransaction.read(request.bytes());
-        String name = end.topic().fullName();
+        String name = request.session().names().topic(end.topic());
         services.catalog().require(request.caller(), Operation.WRITE, name);
         require(
                 end.transactionId().matches("[0-9]{1,18}"),
@@ -142,7 +142,7 @@ record ProducerMethods(Services services) {
         var recall = Requests.RecallMessage.read(request.bytes());
         request.answer(
                 services.delays()
-                        .recall(request.caller(), recall.topic().fullName(), recall.handle())
+                        .recall(request.caller(), request.session().names().topic(recall.topic()), recall.handle())
                         .thenApply(Responses::text));
     }
 }

@@ -8,15 +8,6 @@ package io.mortise.protocol.rocketmq.grpc.wire;
  * @param namespace the namespace, or an empty string if there is none
  */
 public record Resource(String namespace, String name) {
-    /** Returns the name that a remoting client with the same namespace would use. */
-    public String fullName() {
-        if (namespace.isEmpty()) {
-            return name;
-        }
-        String prefix = name.startsWith("%DLQ%") ? "%DLQ%" : "";
-        return prefix + namespace + "%" + name.substring(prefix.length());
-    }
-
     static Resource read(ProtobufFields fields) {
         return new Resource(fields.text(1), fields.text(2));
     }

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * @param overflow the behaviour when {@code maxMessages} or {@code maxBytes} is exceeded
  * @param maxPriority the highest message priority, at most 255, or 0 to deliver in publish order.
  *     Messages are delivered by their {@link io.mortise.spi.record.HeaderNames#PRIORITY}, highest
- *     first. A priority above the maximum counts as the maximum, and a missing priority as
- *     {@link QueueSpec#defaultPriority}
+ *     first. A priority above the maximum counts as the maximum, and a missing priority as {@link
+ *     QueueSpec#defaultPriority}
  * @param keepsDead true to keep dead messages for {@link Queue#consumeDead}, false to drop them
  * @param orderedByKey true to deliver the messages with the same partition and record key (usually
  *     the address) in order, to one consumer at a time. While a consumer has an unsettled message

@@ -51,7 +51,8 @@ public record QueueSpec(
         attributes = Map.copyOf(attributes);
         String priority = attributes.get(DEFAULT_PRIORITY);
         if (priority != null && Integer.parseUnsignedInt(priority) >>> Byte.SIZE != 0) {
-            throw new IllegalArgumentException("the default priority must be at most 255, not " + priority);
+            throw new IllegalArgumentException(
+                    "the default priority must be at most 255, not " + priority);
         }
     }
 

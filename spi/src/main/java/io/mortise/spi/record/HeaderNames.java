@@ -45,7 +45,9 @@ public final class HeaderNames {
      */
     public static final String EXPIRY = "m.x";
 
-    /** The priority of the message, as one unsigned byte. Without it, the queue's default applies. */
+    /**
+     * The priority of the message, as one unsigned byte. Without it, the queue's default applies.
+     */
     public static final String PRIORITY = "m.p";
 
     /**

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
 
+import jakarta.jms.JMSContext;
+
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import jakarta.jms.JMSContext;
 
 import java.util.Map;
 
@@ -40,14 +40,16 @@ class AddressesTest extends Amqp10Fixture {
     void aMessageArrives(String source, String target, String subject) throws Exception {
         Properties properties = new Properties().setSubject(subject);
 
-        assertThat(converse(it -> it.from(source).to(target).send(properties, A).take())).isEqualTo("accepted, a");
+        assertThat(converse(it -> it.from(source).to(target).send(properties, A).take()))
+                .isEqualTo("accepted, a");
     }
 
     @Test
     void aSenderCreatesADurableQueue() throws Exception {
         assertThat(converse(it -> it.to("early").send(A))).isEqualTo("accepted");
 
-        assertThat(channel.queueDeclare("early", true, false, false, Map.of()).getMessageCount()).isEqualTo(1);
+        assertThat(channel.queueDeclare("early", true, false, false, Map.of()).getMessageCount())
+                .isEqualTo(1);
     }
 
     @ParameterizedTest

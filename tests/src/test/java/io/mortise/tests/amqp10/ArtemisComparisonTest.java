@@ -5,7 +5,6 @@ package io.mortise.tests.amqp10;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
 
 import jakarta.jms.Destination;

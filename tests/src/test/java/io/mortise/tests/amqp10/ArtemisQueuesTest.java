@@ -4,7 +4,6 @@ package io.mortise.tests.amqp10;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.CapturedLog;

@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp10;
 
-import jakarta.jms.JMSContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.GetResponse;
+
+import jakarta.jms.JMSContext;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +33,9 @@ class DefaultPriorityTest extends Amqp10Fixture {
     private List<String> take(String queue) throws Exception {
         assertThat(channel.messageCount(queue)).isEqualTo(6);
         List<String> bodies = new ArrayList<>();
-        for (GetResponse next = channel.basicGet(queue, true); next != null; next = channel.basicGet(queue, true)) {
+        for (GetResponse next = channel.basicGet(queue, true);
+                next != null;
+                next = channel.basicGet(queue, true)) {
             bodies.add(new String(next.getBody(), UTF_8));
         }
         return bodies;

@@ -69,9 +69,7 @@ class GroupsAcrossFaultsTest {
     @Test
     void failoversLoseNothingAndReorderNoGroup() throws Exception {
         try (var cluster =
-                new ClusterProcesses(
-                                folder, 3, "", "electionTimeoutMillis: 4000")
-                        .start()) {
+                new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 4000").start()) {
             var ports = new ArrayList<>(cluster.ports(BrokerProcess::amqpPort));
             Collections.swap(ports, 0, cluster.awaitInSync()); // Passive nodes listen later.
             run(

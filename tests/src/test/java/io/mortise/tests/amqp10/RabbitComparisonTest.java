@@ -142,12 +142,38 @@ class RabbitComparisonTest extends Amqp10Fixture {
                         "a missing queue in a message",
                         it -> it.to(null).send(new Properties().setTo("/queues/none"), A),
                         "released"),
-                same("a queue of version 1", it -> it.to("/amq/queue/work").send(A).from("/queue/work").take(), "accepted, a"),
-                same("a missing queue of version 1", it -> it.to("/amq/queue/none"), "amqp:not-found"),
-                same("a plain address", it -> it.from("prices").to("prices").send(A).take(), "accepted, a"),
-                same("a topic of version 1", it -> it.from("/topic/plant.*").to("/topic/plant.temp").send(A).take(), "accepted, a"),
-                same("a key in the subject", it -> it.from("/exchange/amq.direct/red").to("/exchange/amq.direct").send(new Properties().setSubject("red"), A).take(), "accepted, a"),
-                same("a queue in the subject", it -> it.to("/queue").send(new Properties().setSubject("work"), A).consume().take(), "accepted, a"));
+                same(
+                        "a queue of version 1",
+                        it -> it.to("/amq/queue/work").send(A).from("/queue/work").take(),
+                        "accepted, a"),
+                same(
+                        "a missing queue of version 1",
+                        it -> it.to("/amq/queue/none"),
+                        "amqp:not-found"),
+                same(
+                        "a plain address",
+                        it -> it.from("prices").to("prices").send(A).take(),
+                        "accepted, a"),
+                same(
+                        "a topic of version 1",
+                        it -> it.from("/topic/plant.*").to("/topic/plant.temp").send(A).take(),
+                        "accepted, a"),
+                same(
+                        "a key in the subject",
+                        it ->
+                                it.from("/exchange/amq.direct/red")
+                                        .to("/exchange/amq.direct")
+                                        .send(new Properties().setSubject("red"), A)
+                                        .take(),
+                        "accepted, a"),
+                same(
+                        "a queue in the subject",
+                        it ->
+                                it.to("/queue")
+                                        .send(new Properties().setSubject("work"), A)
+                                        .consume()
+                                        .take(),
+                        "accepted, a"));
     }
 
     @TestFactory

@@ -129,14 +129,19 @@ class RequestReplyTest extends Amqp10Fixture {
         String queue = channel.queueDeclare().getQueue();
         channel.queueBind(queue, "amq.topic", "price.plain");
         var received = new CompletableFuture<BasicProperties>();
-        channel.basicConsume(queue, true, (_, it) -> received.complete(it.getProperties()), _ -> {});
+        channel.basicConsume(
+                queue, true, (_, it) -> received.complete(it.getProperties()), _ -> {});
         var returned = new CompletableFuture<Integer>();
         channel.addReturnListener(it -> returned.complete(it.getReplyCode()));
         var reply = nats().requestWithTimeout("price.plain", BODY, WAIT);
         BasicProperties request = received.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
         channel.basicPublish("", request.getReplyTo(), true, null, "stray".getBytes(UTF_8));
-        channel.basicPublish("", request.getReplyTo(), new BasicProperties.Builder().correlationId(request.getCorrelationId()).build(), BODY);
+        channel.basicPublish(
+                "",
+                request.getReplyTo(),
+                new BasicProperties.Builder().correlationId(request.getCorrelationId()).build(),
+                BODY);
 
         assertThat(reply.get().getData()).isEqualTo(BODY);
         assertThat(reply.get().hasHeaders()).isFalse();

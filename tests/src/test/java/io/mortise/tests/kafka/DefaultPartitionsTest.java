@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /** Tests the partition count of topics for which a Kafka client names none. */
 class DefaultPartitionsTest {
-    private static final NewTopic UNSIZED = new NewTopic("unsized", Optional.empty(), Optional.empty());
+    private static final NewTopic UNSIZED =
+            new NewTopic("unsized", Optional.empty(), Optional.empty());
 
     @TempDir Path data;
 
@@ -36,8 +37,11 @@ class DefaultPartitionsTest {
             consumer.assign(List.of(new TopicPartition("steps", 0)));
 
             assertThat(producer.partitionsFor("steps")).hasSize(1);
-            assertThat(KafkaBroker.poll(consumer, steps.size())).map(ConsumerRecord::value).isEqualTo(steps);
-            assertThat(admin.createTopics(List.of(UNSIZED)).numPartitions("unsized").get()).isEqualTo(1);
+            assertThat(KafkaBroker.poll(consumer, steps.size()))
+                    .map(ConsumerRecord::value)
+                    .isEqualTo(steps);
+            assertThat(admin.createTopics(List.of(UNSIZED)).numPartitions("unsized").get())
+                    .isEqualTo(1);
         }
     }
 
@@ -45,7 +49,12 @@ class DefaultPartitionsTest {
     void aTopicOfAnotherProtocolKeepsItsPartitions() throws Exception {
         try (var broker = new KafkaBroker(data);
                 var producer = broker.producer()) {
-            broker.broker().broker().topics().createAutomatically(TenantId.DEFAULT, "factory").toCompletableFuture().get();
+            broker.broker()
+                    .broker()
+                    .topics()
+                    .createAutomatically(TenantId.DEFAULT, "factory")
+                    .toCompletableFuture()
+                    .get();
 
             assertThat(producer.partitionsFor("factory")).hasSize(4);
         }
@@ -57,7 +66,8 @@ class DefaultPartitionsTest {
                 var admin = broker.admin();
                 var producer = broker.producer()) {
             assertThat(producer.partitionsFor("steps")).hasSize(4);
-            assertThat(admin.createTopics(List.of(UNSIZED)).numPartitions("unsized").get()).isEqualTo(4);
+            assertThat(admin.createTopics(List.of(UNSIZED)).numPartitions("unsized").get())
+                    .isEqualTo(4);
         }
     }
 }

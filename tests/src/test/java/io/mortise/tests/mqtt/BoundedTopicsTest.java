@@ -2,17 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.mqtt;
 
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.mortise.tests.mqtt.Clients.connected;
 import static io.mortise.tests.mqtt.Clients.inbox;
 import static io.mortise.tests.mqtt.Clients.publish;
 import static io.mortise.tests.mqtt.Clients.subscribe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
@@ -20,10 +16,14 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.UUID;
 
 /** Past the bound on topics that come into being by use, the catch-all takes what is published. */
@@ -82,7 +82,11 @@ class BoundedTopicsTest {
 
             try (var producer =
                     new KafkaProducer<>(
-                            Map.<String, Object>of("bootstrap.servers", broker.kafkaBootstrap(), "enable.idempotence", false),
+                            Map.<String, Object>of(
+                                    "bootstrap.servers",
+                                    broker.kafkaBootstrap(),
+                                    "enable.idempotence",
+                                    false),
                             new StringSerializer(),
                             new StringSerializer())) {
                 for (char name = 'a'; name < 'j'; name++) {
@@ -90,8 +94,14 @@ class BoundedTopicsTest {
                 }
             }
 
-            assertThat(topics.all(TenantId.DEFAULT)).filteredOn(topic -> !topic.internal()).hasSize(30);
-            assertThatThrownBy(() -> topics.createAutomatically(TenantId.DEFAULT, "more").toCompletableFuture().get())
+            assertThat(topics.all(TenantId.DEFAULT))
+                    .filteredOn(topic -> !topic.internal())
+                    .hasSize(30);
+            assertThatThrownBy(
+                            () ->
+                                    topics.createAutomatically(TenantId.DEFAULT, "more")
+                                            .toCompletableFuture()
+                                            .get())
                     .hasMessageContaining("topics.autoCreate.limit");
             client.disconnect();
         }

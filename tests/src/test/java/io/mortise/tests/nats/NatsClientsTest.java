@@ -178,8 +178,14 @@ class NatsClientsTest {
     @Test
     void aFilterThatDiffersAfterItsWildcardIsNoResponder() throws Exception {
         assertThat(logIn("service").flush("SUB users.*.get 1")).isEmpty();
-        try (Connection client = Nats.connect(options().userInfo("service", "secret").reportNoResponders().build())) {
-            assertThatThrownBy(() -> client.requestWithTimeout("users.7.delete", null, JavaService.TIMEOUT).get())
+        try (Connection client =
+                Nats.connect(
+                        options().userInfo("service", "secret").reportNoResponders().build())) {
+            assertThatThrownBy(
+                            () ->
+                                    client.requestWithTimeout(
+                                                    "users.7.delete", null, JavaService.TIMEOUT)
+                                            .get())
                     .hasMessageContaining("503");
         }
     }
@@ -188,7 +194,10 @@ class NatsClientsTest {
     void aRequestIsEitherStoredOrReportedAsUnanswered() throws Exception {
         WireClient client = logIn("service");
 
-        assertThat(client.flush("SUB r.* 1|PUB unheard r.1 2|hi")).singleElement().asString().contains("NATS/1.0 503");
+        assertThat(client.flush("SUB r.* 1|PUB unheard r.1 2|hi"))
+                .singleElement()
+                .asString()
+                .contains("NATS/1.0 503");
         assertThat(broker.broker().topics().find(TenantId.DEFAULT, "unheard")).isNull();
 
         assertThat(client.flush("PUB unheard elsewhere 2|hi")).isEmpty();

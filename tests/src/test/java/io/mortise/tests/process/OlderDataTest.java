@@ -287,10 +287,7 @@ class OlderDataTest {
     private Path fill() throws Exception {
         Path zip = directory.resolve("data.zip");
         Path folder = directory.resolve("first");
-        String config =
-                CONFIG
-                        + KeptTieredTopic.config(folder)
-                        + QUICK_RETENTION;
+        String config = CONFIG + KeptTieredTopic.config(folder) + QUICK_RETENTION;
         Files.createDirectories(KeptTieredTopic.store(folder));
         try (BrokerProcess first = new BrokerProcess(folder, config)) {
             first.start();

@@ -130,7 +130,8 @@ final class ClusterController {
 
     private CompletionStage<?> nextStep(MemberChanges changes, NodeReport own) {
         String topics = own.inventory().topics();
-        if (mayStoreTopics(topics) && ClusterDefinitions.isReadableAt(metadata.featureLevel(), topics)) {
+        if (mayStoreTopics(topics)
+                && ClusterDefinitions.isReadableAt(metadata.featureLevel(), topics)) {
             return metadata.change(
                             _ -> new Change<>(List.of(ClusterDefinitions.putTopics(topics)), true))
                     .thenRun(() -> LOG.info("The cluster's section topics is {}", topics));

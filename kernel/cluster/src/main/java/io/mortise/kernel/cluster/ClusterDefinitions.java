@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.kernel.cluster.member.Roster;
 import io.mortise.kernel.metadata.ClusterEntries;
@@ -97,7 +97,9 @@ public final class ClusterDefinitions {
         try {
             ObjectNode section = JSON.readValue(text, ObjectNode.class);
             if (!section.has(CHOSEN)) {
-                section.put(CHOSEN, section.path("partitions").asInt() != TopicPolicy.DEFAULT.partitions());
+                section.put(
+                        CHOSEN,
+                        section.path("partitions").asInt() != TopicPolicy.DEFAULT.partitions());
             }
             return JSON.treeToValue(section, TopicPolicy.class);
         } catch (IOException e) {

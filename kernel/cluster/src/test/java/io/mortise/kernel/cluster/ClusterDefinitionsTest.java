@@ -19,7 +19,8 @@ class ClusterDefinitionsTest {
     @Test
     void theStoredSectionTellsAChosenPartitionCountFromTheDefault() {
         for (TopicPolicy policy : List.of(TopicPolicy.DEFAULT, FOUR, EIGHT)) {
-            assertThat(ClusterDefinitions.parseTopics(ClusterDefinitions.text(policy))).isEqualTo(policy);
+            assertThat(ClusterDefinitions.parseTopics(ClusterDefinitions.text(policy)))
+                    .isEqualTo(policy);
         }
     }
 
@@ -28,9 +29,14 @@ class ClusterDefinitionsTest {
         var older = new FeatureLevel(22);
 
         assertThat(ClusterDefinitions.text(TopicPolicy.DEFAULT))
-                .isEqualTo("{'partitions':4,'defaults':{},'autoCreate':true,'autoCreateLimit':1000}".replace('\'', '"'));
+                .isEqualTo(
+                        "{'partitions':4,'defaults':{},'autoCreate':true,'autoCreateLimit':1000}"
+                                .replace('\'', '"'));
         assertThat(ClusterDefinitions.isReadableAt(older, ClusterDefinitions.text(EIGHT))).isTrue();
         assertThat(ClusterDefinitions.isReadableAt(older, ClusterDefinitions.text(FOUR))).isFalse();
-        assertThat(ClusterDefinitions.isReadableAt(FeatureLevel.LATEST, ClusterDefinitions.text(FOUR))).isTrue();
+        assertThat(
+                        ClusterDefinitions.isReadableAt(
+                                FeatureLevel.LATEST, ClusterDefinitions.text(FOUR)))
+                .isTrue();
     }
 }

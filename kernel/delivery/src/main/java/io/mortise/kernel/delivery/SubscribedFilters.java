@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  *
  * <p>A filter is counted under its levels before the first wildcard, and the number of levels that
  * it matches. An address is looked up under each of its prefixes. That cannot express a level after
- * a wildcard, as in {@code users/+/get}, so such filters are kept as text under the same prefix, and
- * compared one by one. So are the filters that begin with a wildcard.
+ * a wildcard, as in {@code users/+/get}, so such filters are kept as text under the same prefix,
+ * and compared one by one. So are the filters that begin with a wildcard.
  */
 public final class SubscribedFilters {
     private static final int INDEX_BITS = 16;
@@ -88,7 +88,8 @@ public final class SubscribedFilters {
         compared.compute(
                 prefix,
                 (_, known) -> {
-                    Map<String, Integer> filters = known == null ? new ConcurrentHashMap<>(1) : known;
+                    Map<String, Integer> filters =
+                            known == null ? new ConcurrentHashMap<>(1) : known;
                     filters.merge(filter, change, (a, b) -> a + b == 0 ? null : a + b);
                     return filters.isEmpty() ? null : filters;
                 });

@@ -186,7 +186,8 @@ public final class BrokerConfigReader {
                         1,
                         TopicPolicy.MAX_PARTITIONS);
         section.done();
-        return new TopicPolicy(partitions, configs(defaults), enabled, limit, defaults.has("partitions"));
+        return new TopicPolicy(
+                partitions, configs(defaults), enabled, limit, defaults.has("partitions"));
     }
 
     /** Validates the topic defaults one by one, so that an error names the right line. */

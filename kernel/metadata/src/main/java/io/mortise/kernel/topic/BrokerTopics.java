@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
-import java.util.OptionalInt;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.Metadata.Decision;
@@ -39,6 +38,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -219,7 +219,9 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     @Override
     public OptionalInt configuredPartitions() {
         TopicPolicy current = policy;
-        return current.partitionsChosen() ? OptionalInt.of(current.partitions()) : OptionalInt.empty();
+        return current.partitionsChosen()
+                ? OptionalInt.of(current.partitions())
+                : OptionalInt.empty();
     }
 
     /** Sets the source of settings for automatic topics. It returns null for the defaults. */
@@ -299,7 +301,8 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
     @Override
     public CompletionStage<Topic> createCatchAllBeyondQuota(TenantId tenant) {
         var spec = new TopicSpec(tenant, TopicNames.CATCH_ALL, -1, Map.of(), false);
-        Decision<TopicId> creation = image -> decisions.createAutomatically(image, newId(), spec, false);
+        Decision<TopicId> creation =
+                image -> decisions.createAutomatically(image, newId(), spec, false);
         return metadata.changeBeyondLimits(creation).thenCompose(this::opened);
     }
 

@@ -97,7 +97,8 @@ final class TopicDecisions {
      *
      * @param hasFallback true if the client's messages go to the catch-all topic after a refusal
      */
-    Change<TopicId> createAutomatically(MetadataImage image, TopicId id, TopicSpec spec, boolean hasFallback) {
+    Change<TopicId> createAutomatically(
+            MetadataImage image, TopicId id, TopicSpec spec, boolean hasFallback) {
         TopicId present = image.names(spec.tenant()).find(spec.name());
         if (present != null) {
             return new Change<>(List.of(), present);
@@ -117,7 +118,8 @@ final class TopicDecisions {
                             + "' does not exist, and topics.autoCreate.enabled is false");
         }
         int present = image.names(spec.tenant()).autoCreated();
-        if (!hasRoom(image, spec, present, hasFallback) && !spec.name().equals(TopicNames.CATCH_ALL)) {
+        if (!hasRoom(image, spec, present, hasFallback)
+                && !spec.name().equals(TopicNames.CATCH_ALL)) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
                     "topic '"

@@ -21,7 +21,11 @@ import java.util.Set;
  *     own default
  */
 public record TopicPolicy(
-        int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit, boolean partitionsChosen) {
+        int partitions,
+        Map<String, String> defaults,
+        boolean autoCreate,
+        int autoCreateLimit,
+        boolean partitionsChosen) {
     /** The maximum number of partitions of one topic. */
     public static final int MAX_PARTITIONS = 10_000;
 
@@ -45,7 +49,8 @@ public record TopicPolicy(
     }
 
     /** Creates a policy whose number of partitions applies to all protocols. */
-    public TopicPolicy(int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit) {
+    public TopicPolicy(
+            int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit) {
         this(partitions, defaults, autoCreate, autoCreateLimit, true);
     }
 

@@ -96,8 +96,7 @@ final class Answers {
             Entry entry = entries.remove();
             if (entry.task == null) {
                 for (long i = 0; i <= entry.merged; i++) {
-                    listener.published(
-                            requireNonNull(entry.address), entry.refusal);
+                    listener.published(requireNonNull(entry.address), entry.refusal);
                 }
             } else {
                 entry.task.run();

@@ -146,7 +146,9 @@ final class NatsConnection extends OpenConnection
                 .allowed(
                         principal,
                         connection().remote().getAddress().getHostAddress(),
-                        operation, ResourceType.TOPIC, name);
+                        operation,
+                        ResourceType.TOPIC,
+                        name);
     }
 
     Session session() {
@@ -393,8 +395,7 @@ final class NatsConnection extends OpenConnection
     // Writing
 
     @Override
-    public void published(
-            Address address, @Nullable Refusal refusal) {
+    public void published(Address address, @Nullable Refusal refusal) {
         if (refusal == null) {
             loop.countPublish();
         } else {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.nats;
 
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.mortise.connections.ServedLoops;
@@ -20,9 +18,11 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.TopicNaming;
+import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -106,7 +106,8 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming, Aut
      * @param client the client's address, or null if it is unknown
      */
     private byte[] info(boolean tls, @Nullable InetAddress client) {
-        String clientIp = client == null ? "" : ",\"client_ip\":\"" + NetUtil.toAddressString(client) + '"';
+        String clientIp =
+                client == null ? "" : ",\"client_ip\":\"" + NetUtil.toAddressString(client) + '"';
         return """
         INFO {"server_id":"%s","server_name":"mortise","version":"%s","proto":1,\
         "headers":true,"auth_required":true,"tls_required":%s,\
@@ -117,7 +118,8 @@ final class NatsServer implements Protocol, ConnectionAcceptor, TopicNaming, Aut
                         COMPATIBLE_VERSION,
                         tls,
                         settings.maxPayloadBytes(),
-                        lastClientId.incrementAndGet(), clientIp)
+                        lastClientId.incrementAndGet(),
+                        clientIp)
                 .getBytes(US_ASCII);
     }
 

@@ -3,12 +3,12 @@
 
 package io.mortise.spi.testing.stubs;
 
-import java.util.OptionalInt;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** A base for a fake {@link Topics} without quotas, queues or sessions. */

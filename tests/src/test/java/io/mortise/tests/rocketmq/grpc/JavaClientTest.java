@@ -162,11 +162,16 @@ class JavaClientTest {
 
     @Test
     void clientsOfDifferentNamespacesMeet() throws Exception {
-        bed.producer(bed.configuration().setNamespace("west")).send(message("common", "west").build());
+        bed.producer(bed.configuration().setNamespace("west"))
+                .send(message("common", "west").build());
         producer.send(message("common", "none").build());
 
         SimpleConsumer north =
-                bed.simple(bed.configuration().setNamespace("north"), "common", "common", FilterExpression.SUB_ALL);
+                bed.simple(
+                        bed.configuration().setNamespace("north"),
+                        "common",
+                        "common",
+                        FilterExpression.SUB_ALL);
 
         assertThat(only(north, 2)).containsExactlyInAnyOrder("west", "none");
         assertThat(bed.broker.broker().topics().find(TenantId.DEFAULT, "west.common")).isNull();

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.delivery.publish;
 
-import java.util.concurrent.CompletionStage;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.AppendRound;
 import io.mortise.kernel.delivery.append.LoopTurn;
@@ -31,6 +30,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -191,8 +191,7 @@ public final class TopicRoutes implements Topics.TopicListener {
                         ? quota.createUnlessCrowded(tenant, name)
                         : services.topics().createAutomatically(tenant, name);
         creation.whenCompleteAsync(
-                        (topic, failure) -> created(route, catchAll, who, topic, failure),
-                        turn.loop());
+                (topic, failure) -> created(route, catchAll, who, topic, failure), turn.loop());
     }
 
     private void created(

@@ -4,10 +4,10 @@
 package io.mortise.kernel.queue.count;
 
 import io.mortise.kernel.delivery.message.RecordView;
-import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
+import io.mortise.spi.queue.QueueSpec;
 
 /**
  * Counts a queue's messages and checks them against its limits. Confined to the queue's executor

@@ -186,7 +186,11 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                 asked.assignments().isEmpty() ? asked.numPartitions() : asked.assignments().size();
         TopicSpec spec =
                 new TopicSpec(
-                        Services.tenant(connection), asked.name(), partitions == BY_DEFAULT ? services.defaultPartitions() : partitions, configs, false);
+                        Services.tenant(connection),
+                        asked.name(),
+                        partitions == BY_DEFAULT ? services.defaultPartitions() : partitions,
+                        configs,
+                        false);
         if (validateOnly) {
             completions.add(
                     services.topics().validate(spec),

@@ -3,7 +3,6 @@
 
 package io.mortise.protocol.kafka.handler;
 
-import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.mapping.TopicNames;
@@ -14,6 +13,7 @@ import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.Uuid;
@@ -215,7 +215,13 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     /** Creates a topic. The future completes when its partitions are open, or fails. */
     private CompletableFuture<?> create(KafkaConnection connection, String name) {
         String key = key(connection, name);
-        var spec = new TopicSpec(Services.tenant(connection), name, services.defaultPartitions(), Map.of(), false);
+        var spec =
+                new TopicSpec(
+                        Services.tenant(connection),
+                        name,
+                        services.defaultPartitions(),
+                        Map.of(),
+                        false);
         return services.topics()
                 .createAutomatically(spec)
                 .whenComplete(

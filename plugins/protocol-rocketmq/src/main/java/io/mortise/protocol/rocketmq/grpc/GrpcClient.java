@@ -380,7 +380,8 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                                                 new Source(
                                                         session.names().topic(each.topic()),
                                                         "group "
-                                                                + session.names().group(settings.group())
+                                                                + session.names()
+                                                                        .group(settings.group())
                                                                 + ", "
                                                                 + each.filter().expression())));
             }

@@ -130,7 +130,11 @@ final class GrpcMapping {
      * @param topic the name of its topic, which serves as the producer group of a transaction
      */
     static RocketMessage fromClient(
-            Message message, String topic, DecodedBody body, InetSocketAddress from, long nowMillis) {
+            Message message,
+            String topic,
+            DecodedBody body,
+            InetSocketAddress from,
+            long nowMillis) {
         check(message);
         Map<String, String> properties = new LinkedHashMap<>(message.userProperties());
         put(properties, Properties.TAGS, message.tag());

@@ -84,7 +84,12 @@ record ProducerMethods(Services services) {
             }
             DecodedBody body = DecodedBody.of(each, room);
             RocketMessage message =
-                    GrpcMapping.fromClient(each, request.session().names().topic(each.topic()), body, request.session().client().remote(), now);
+                    GrpcMapping.fromClient(
+                            each,
+                            request.session().names().topic(each.topic()),
+                            body,
+                            request.session().client().remote(),
+                            now);
             room -= body.chargedBytes();
             if (room < 0) {
                 throw new StatusException(
@@ -142,7 +147,10 @@ record ProducerMethods(Services services) {
         var recall = Requests.RecallMessage.read(request.bytes());
         request.answer(
                 services.delays()
-                        .recall(request.caller(), request.session().names().topic(recall.topic()), recall.handle())
+                        .recall(
+                                request.caller(),
+                                request.session().names().topic(recall.topic()),
+                                recall.handle())
                         .thenApply(Responses::text));
     }
 }

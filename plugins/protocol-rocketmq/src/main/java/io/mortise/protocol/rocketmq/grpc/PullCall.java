@@ -105,7 +105,10 @@ final class PullCall implements Records.Visitor {
             request.call()
                     .send(Responses.status(found.isEmpty() ? PopMethods.NO_MESSAGE : Status.OK));
             found.forEach(request.call()::send);
-            var group = new GroupId(request.caller().tenant(), request.session().names().group(pull.group()));
+            var group =
+                    new GroupId(
+                            request.caller().tenant(),
+                            request.session().names().group(pull.group()));
             services.statistics().delivered(group, partition.topic(), found.size(), bytes);
             request.caller().quota().consuming().charge(bytes);
             request.caller().meter().delivered(partition.topic(), found.size(), bytes);

@@ -25,14 +25,16 @@ record RequestResolver(Services services) {
 
     GroupId group(Request request, Resource group) {
         try {
-            return services.groups().admit(request.caller(), request.session().names().group(group));
+            return services.groups()
+                    .admit(request.caller(), request.session().names().group(group));
         } catch (RefusedException refused) {
             throw recoded(refused, Code.ILLEGAL_CONSUMER_GROUP);
         }
     }
 
     Topic readable(Request request, Resource topic) {
-        return services.catalog().require(request.caller(), Operation.READ, request.session().names().topic(topic));
+        return services.catalog()
+                .require(request.caller(), Operation.READ, request.session().names().topic(topic));
     }
 
     Filter filter(Requests.FilterExpression filter) {

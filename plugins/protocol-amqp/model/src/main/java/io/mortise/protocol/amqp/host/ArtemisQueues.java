@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.UUID;
 
 /**
- * The defaults of a queue that a JMS client has created, which are those of Artemis. Such
- * a queue also keeps {@linkplain #GROUP message groups} with one consumer each.
+ * The defaults of a queue that a JMS client has created, which are those of Artemis. Such a queue
+ * also keeps {@linkplain #GROUP message groups} with one consumer each.
  */
 final class ArtemisQueues {
     /** The returns of a message before it becomes a dead letter, at its tenth attempt. */

@@ -127,7 +127,11 @@ public final class DeclaredQueue {
                     : new Request(name, durable, autoDelete, owner, typed, artemis);
         }
 
-        QueueSpec spec(TenantId tenant, QueueSettings settings, @Nullable RouteAuthor author, int featureLevel) {
+        QueueSpec spec(
+                TenantId tenant,
+                QueueSettings settings,
+                @Nullable RouteAuthor author,
+                int featureLevel) {
             Map<String, String> attributes = new HashMap<>();
             if (author != null) {
                 attributes.put(AUTHOR, author.text());
@@ -144,7 +148,8 @@ public final class DeclaredQueue {
             if (artemis) {
                 attributes.put(ARTEMIS, "true");
             }
-            if ((artemis || QueueSettings.isQuorum(arguments)) && featureLevel >= DEFAULT_PRIORITY_LEVEL) {
+            if ((artemis || QueueSettings.isQuorum(arguments))
+                    && featureLevel >= DEFAULT_PRIORITY_LEVEL) {
                 attributes.put(QueueSpec.DEFAULT_PRIORITY, Integer.toString(DEFAULT_PRIORITY));
             }
             boolean lasting = durable && owner == null;

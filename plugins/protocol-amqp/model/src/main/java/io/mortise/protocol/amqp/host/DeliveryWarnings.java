@@ -41,8 +41,8 @@ public final class DeliveryWarnings {
         if (priority > 0 && priority <= DeclaredQueue.DEFAULT_PRIORITY) {
             warn(
                     "Exchange '{}' in vhost '{}' routes messages of priority 1 to 4 to a quorum"
-                        + " queue of release 0.9.0 or earlier, where they overtake messages without a"
- + " priority. Create the queue anew",
+                        + " queue of release 0.9.0 or earlier, where they overtake messages without"
+                        + " a priority. Create the queue anew",
                     exchange);
         }
     }

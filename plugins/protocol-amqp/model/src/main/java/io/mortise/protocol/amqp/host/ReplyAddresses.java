@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
@@ -19,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.regex.Pattern;
 
 /**
@@ -40,8 +38,9 @@ public final class ReplyAddresses {
     private static final int MAX_BINARY_ID_BYTES = (255 - BINARY_ID.length()) / 2;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-
-    /** The correlation id that a request gets if it has none, by which its replies are recognized. */
+    /**
+     * The correlation id that a request gets if it has none, by which its replies are recognized.
+     */
     private static final String SUBSTITUTE_ID = "amq.reply";
 
     private static final String TEMPORARY_TOPIC = "/exchanges/jms.temporary-";

@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
-import java.util.function.IntSupplier;
-import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.HostLimits.Kind;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -44,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -458,7 +458,9 @@ public final class VirtualHost {
                 .exceptionallyCompose(VirtualHost::zeroIfDeleted);
     }
 
-    /** Treats a step of a deletion as successful if it failed because the queue no longer exists. */
+    /**
+     * Treats a step of a deletion as successful if it failed because the queue no longer exists.
+     */
     public static CompletionStage<Long> zeroIfDeleted(Throwable failure) {
         return Refusals.isMissingResource(failure)
                 ? CompletableFuture.completedFuture(0L)

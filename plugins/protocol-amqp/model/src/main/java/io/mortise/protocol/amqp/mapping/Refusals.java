@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.mapping;
 
-import io.mortise.spi.Reason;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 
 class UsageTest {
-    private static final AmqpSettings SETTINGS =
-            new AmqpSettings(1, 4_096, 1, 0, 10, 0, 2, 3, 1);
+    private static final AmqpSettings SETTINGS = new AmqpSettings(1, 4_096, 1, 0, 10, 0, 2, 3, 1);
 
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final Limits limits = new Limits(definitions);

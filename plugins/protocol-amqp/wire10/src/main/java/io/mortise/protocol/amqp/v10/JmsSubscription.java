@@ -75,7 +75,9 @@ final class JmsSubscription {
                                 link,
                                 durable,
                                 FieldConversion.contains(source.getCapabilities(), GLOBAL))
-                        : Names.random(kind.isTopic() ? "jms.subscriber" : GENERATED, link.services().context().random());
+                        : Names.random(
+                                kind.isTopic() ? "jms.subscriber" : GENERATED,
+                                link.services().context().random());
         FieldTable arguments = FieldTable.of(Map.of(TOPIC, topic.path()));
         this.wanted =
                 new DeclaredQueue.Request(
@@ -258,11 +260,7 @@ final class JmsSubscription {
                         ? Link.DONE
                         : topology.deleteQueue(connection, wanted.name(), true, false);
         return vacant.thenComposeAsync(
-                        _ ->
-                                topology.declareQueue(
-                                        connection,
-                                        declaration(),
-                                        !isGenerated()),
+                        _ -> topology.declareQueue(connection, declaration(), !isGenerated()),
                         connection.executor())
                 .thenAccept(
                         made -> {

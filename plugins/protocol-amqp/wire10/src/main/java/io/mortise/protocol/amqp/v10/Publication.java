@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.v10;
 
-import io.mortise.protocol.amqp.host.DeclaredQueue;
-import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.handler.Router;
 import io.mortise.protocol.amqp.handler.Topology;
+import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.Targets;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
@@ -102,7 +102,9 @@ record Publication(
         router().append(publisher, targets, ranked(shown, targets), null, body, callback);
     }
 
-    /** Adds the default priority of AMQP 1.0 for a JMS queue of 0.9.0, which has none of its own. */
+    /**
+     * Adds the default priority of AMQP 1.0 for a JMS queue of 0.9.0, which has none of its own.
+     */
     private BasicProperties ranked(BasicProperties given, Targets targets) {
         if (given.has(Property.PRIORITY)) {
             return given;

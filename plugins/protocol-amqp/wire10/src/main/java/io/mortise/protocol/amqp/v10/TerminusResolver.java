@@ -160,7 +160,10 @@ final class TerminusResolver {
             throw Topology.missing(host, address.key());
         }
         var plain = new DeclaredQueue.Request(address.key(), true, false, null, FieldTable.EMPTY);
-        return connection.services().topology().declareQueue(connection, withDefaults(connection, plain, address.kind()), true);
+        return connection
+                .services()
+                .topology()
+                .declareQueue(connection, withDefaults(connection, plain, address.kind()), true);
     }
 
     /**
@@ -168,7 +171,8 @@ final class TerminusResolver {
      *
      * @param kind the kind of node that the client expects
      */
-    static DeclaredQueue.Request withDefaults(Amqp10Connection connection, DeclaredQueue.Request plain, NodeAddress.Kind kind) {
+    static DeclaredQueue.Request withDefaults(
+            Amqp10Connection connection, DeclaredQueue.Request plain, NodeAddress.Kind kind) {
         // A stream would not behave like a queue.
         FieldTable typed = connection.enteredHost().typed(plain).arguments();
         return new DeclaredQueue.Request(

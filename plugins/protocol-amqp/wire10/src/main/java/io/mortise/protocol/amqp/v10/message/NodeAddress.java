@@ -123,7 +123,8 @@ public record NodeAddress(String exchange, String key, Kind kind, Form form) {
 
     private static NodeAddress ofExistingQueue(String name, Kind kind) {
         // A JMS client also uses such an address for replies, which must not create a queue.
-        return new NodeAddress(Exchange.DEFAULT, name, kind == Kind.UNSPECIFIED ? kind : Kind.TEMPORARY_QUEUE);
+        return new NodeAddress(
+                Exchange.DEFAULT, name, kind == Kind.UNSPECIFIED ? kind : Kind.TEMPORARY_QUEUE);
     }
 
     /** In this format only the slash is percent-encoded. */
@@ -214,7 +215,8 @@ public record NodeAddress(String exchange, String key, Kind kind, Form form) {
      * to a requester that has disconnected, and is not created.
      */
     public boolean createsQueueAtAttach() {
-        return createsQueue() || (form == Form.DECLARED && kind == Kind.UNSPECIFIED && !key.startsWith("amq."));
+        return createsQueue()
+                || (form == Form.DECLARED && kind == Kind.UNSPECIFIED && !key.startsWith("amq."));
     }
 
     /** Returns true if this is the address of one queue, whatever the subject of a message is. */
@@ -229,6 +231,8 @@ public record NodeAddress(String exchange, String key, Kind kind, Form form) {
 
     /** Returns the address of a message with the given subject. */
     NodeAddress forSubject(@Nullable String subject) {
-        return form == Form.KEY_IN_SUBJECT ? new NodeAddress(exchange, subject == null ? "" : subject, kind) : this;
+        return form == Form.KEY_IN_SUBJECT
+                ? new NodeAddress(exchange, subject == null ? "" : subject, kind)
+                : this;
     }
 }

@@ -62,8 +62,7 @@ public final class PublishMapping {
     }
 
     /** Returns the 0-9-1 properties of a message, whose log headers hold the rest of it. */
-    public static BasicProperties map(
-            ReceivedMessage message, String containerId, long nowMillis) {
+    public static BasicProperties map(ReceivedMessage message, String containerId, long nowMillis) {
         var mapping = new PublishMapping(message);
         long due = dueMillis(message, nowMillis);
         SelectorValues values = JmsFields.selectorValues(message, containerId);

@@ -202,10 +202,10 @@ class QueueArgumentsTest {
                 channel.queueDeclare("urgent", true, false, false, quorum).getQueue(),
                 "9",
                 "5",
+                "none",
                 "3",
                 "3",
-                "0",
-                "none");
+                "0");
     }
 
     private void inOrder(String queue, String... expected) throws Exception {

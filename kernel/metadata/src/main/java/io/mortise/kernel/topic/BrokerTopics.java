@@ -248,7 +248,8 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
 
     @Override
     public CompletionStage<Topic> createUnlessCrowded(TenantId tenant, String name) {
-        return createOnUse(new TopicSpec(tenant, name, -1, Map.of(), false), true);
+        var spec = new TopicSpec(tenant, name, -1, Map.of(), false);
+        return createOnUse(spec, true);
     }
 
     private CompletionStage<Topic> createOnUse(TopicSpec wanted, boolean hasFallback) {

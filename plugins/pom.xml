@@ -145,7 +145,7 @@ brokersNetty: io.netty.(buffer|channel|util);version="[4.2,4.3)", io.netty.*;ver
 Import-Package: io.mortise.spi.(admin|tiered|trace);version="${range;[==,=+);${@}}", \
   io.mortise.spi.*, \
   ${if;${ownNetty};!io.netty.*;${brokersNetty}}, \
-  !org.slf4j.impl, \
+  !org.slf4j.impl, !org.slf4j.simple, \
   org.slf4j.*;version="[1.7,3)", \
   org.jspecify.*;resolution:=optional, \
   com.sun.net.httpserver.*;resolution:=optional, \

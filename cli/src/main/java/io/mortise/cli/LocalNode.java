@@ -30,7 +30,10 @@ final class LocalNode {
     /** For the same reason, connector nodes follow all possible journal nodes. */
     static final int FIRST_CONNECTOR_ID = FIRST_JOURNAL_ID + MAX_GROUPS * NODES;
 
-    /** The listeners in the order of their ports. */
+    /**
+     * The listeners in the order of their ports. NATS has one before its plugin is installed,
+     * because all nodes would otherwise open its default port.
+     */
     private static final List<String> LISTENERS =
             List.of(
                     "admin",
@@ -39,7 +42,8 @@ final class LocalNode {
                     "amqp",
                     "amqp-management",
                     "amqp-prometheus",
-                    "rocketmq-grpc");
+                    "rocketmq-grpc",
+                    "nats");
 
     /** RocketMQ also opens the port two below its own. */
     private static final int ROCKETMQ_OFFSET = 12;

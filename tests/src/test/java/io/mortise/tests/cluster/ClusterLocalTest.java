@@ -5,6 +5,8 @@ package io.mortise.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
@@ -15,6 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,9 +44,10 @@ class ClusterLocalTest {
         String environment =
                 "JAVA_HOME='%s' MORTISE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'"
                         .formatted(System.getProperty("java.home"));
+        int firstPort = FreePorts.range(720);
         String command =
                 "%s exec '%s' cluster local --brokers 1 --connectors 1 --dir '%s' --port %d"
-                        .formatted(environment, launcher, folder, FreePorts.range(720));
+                        .formatted(environment, launcher, folder, firstPort);
         try (var local =
                 new ChildProcess(new ProcessBuilder("bash", "-c", command), null, TIMEOUT)) {
             Matcher active = local.await("Node (\\d) is active. Kill it: (kill -9 \\d+)");
@@ -49,6 +58,13 @@ class ClusterLocalTest {
             assertThat(ChildProcess.run(showPool))
                     .filteredOn(it -> it.matches("\\d+ *"))
                     .hasSize(1);
+
+            ChildProcess.run(
+                    "%s '%s' plugin install protocol-nats --data '%s'"
+                            .formatted(environment, launcher, folder.resolve("node0/data")));
+            for (int node = 0; node < 4; node++) { // The members and the broker node.
+                assertThat(awaitGreeting(firstPort + 7 + 20 * node)).startsWith("INFO ");
+            }
 
             ChildProcess.run(active.group(2));
             String successor =
@@ -68,6 +84,23 @@ class ClusterLocalTest {
             local.process().toHandle().destroy();
             local.exitCode();
             assertThat(nodes).hasSizeGreaterThanOrEqualTo(4).noneMatch(ProcessHandle::isAlive);
+        }
+    }
+
+    /** Returns the first line that a server sends, once it listens. */
+    private static String awaitGreeting(int port) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setSoTimeout((int) TIMEOUT.toMillis());
+                return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+                        .readLine();
+            } catch (ConnectException refused) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw refused;
+                }
+                Thread.sleep(100);
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.cluster.ClusterProcesses;
+import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +56,20 @@ class NatsFailoverTest {
                                 + transports.listeners(transportPorts.get(id)));
             }
             int active = cluster.start().awaitInSync();
-            cluster.node(active).command("plugin", "install", "protocol-nats");
+            BrokerProcess serving = cluster.node(brokerNode);
+            cluster.await("the broker node", serving::ready);
+            try (var _ =
+                    new ServerSocket(ports.get(brokerNode), 1, InetAddress.getLoopbackAddress())) {
+                cluster.node(active).command("plugin", "install", "protocol-nats");
+                cluster.await(
+                        "a health report that refers to the log",
+                        () ->
+                                readiness(serving)
+                                        .contains("has failed: this node's log shows the cause"));
+                cluster.await("the cause", () -> serving.log().contains("is in use"));
+            }
+            cluster.stop(brokerNode);
+            cluster.restart(brokerNode);
             cluster.await(
                     "NATS on all nodes", () -> ports.stream().allMatch(NatsFailoverTest::greets));
 
@@ -127,6 +148,15 @@ class NatsFailoverTest {
         var client = WireClient.greeted(port);
         assertThat(client.flush("CONNECT {\"verbose\":false}|" + commands)).isEmpty();
         return client;
+    }
+
+    private static String readiness(BrokerProcess node) throws InterruptedException {
+        var uri = URI.create("http://127.0.0.1:" + node.adminPort() + "/health/ready");
+        try (var http = HttpClient.newHttpClient()) {
+            return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean greets(int port) {

@@ -82,7 +82,7 @@ public final class NodeStorage {
         this.directory = directory;
         ConfiguredNames.check(options.config(), plugins.descriptors()).forEach(LOG::warn);
         requireStorage();
-        this.readiness = new Readiness(plugins);
+        this.readiness = new Readiness(plugins, "'mortise plugin list'");
         this.disks = options.logDisks(core.files());
         this.logs = openLogs(replicas);
         for (NodeService service : core.services().all()) {

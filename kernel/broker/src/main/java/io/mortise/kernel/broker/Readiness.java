@@ -20,14 +20,21 @@ import java.util.function.Supplier;
  */
 public final class Readiness {
     private final PluginHost plugins;
+    private final String causeSource;
     private volatile Supplier<List<Alarm>> alarms = List::of;
     private volatile boolean started;
     private volatile boolean sessionsReplayed;
     private volatile boolean replayFailed;
     private volatile BooleanSupplier loginPossible = () -> true;
 
-    public Readiness(PluginHost plugins) {
+    /**
+     * Creates the readiness of a node that is starting.
+     *
+     * @param causeSource names the command or file that shows why a plugin of this node has failed
+     */
+    public Readiness(PluginHost plugins, String causeSource) {
         this.plugins = plugins;
+        this.causeSource = causeSource;
     }
 
     /** Called when every enabled plugin has started or failed. */
@@ -130,7 +137,7 @@ public final class Readiness {
     private List<String> missing(List<String> failedPlugins) {
         var missing = new ArrayList<String>();
         for (String id : failedPlugins) {
-            missing.add("plugin '" + id + "' has failed: 'mortise plugin list' shows the cause");
+            missing.add("plugin '" + id + "' has failed: " + causeSource + " shows the cause");
         }
         if (replayFailed) {
             missing.add("the stored queues and sessions cannot be recovered: see the broker's log");

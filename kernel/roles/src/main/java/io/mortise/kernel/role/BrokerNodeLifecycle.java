@@ -170,7 +170,8 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
             BrokerSecurity security = NodeParts.security(options, core, closings);
             security.syncLoginsWith(
                     (executor, login) -> uplink.sync(() -> executor.execute(login)));
-            this.readiness = new Readiness(plugins);
+            // The list of plugins is that of the active node, even if this node is asked for it.
+            this.readiness = new Readiness(plugins, "this node's log");
             readiness.sessionsReplayed();
             readiness.alarms(core.alarms()::active);
 

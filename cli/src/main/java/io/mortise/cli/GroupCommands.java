@@ -117,7 +117,7 @@ final class GroupCommands {
                         text(each, "partition"),
                         "none",
                         text(each, "end"),
-                        text(each, "lag"));
+                        each.path("lagKnown").asBoolean(true) ? text(each, "lag") : "unknown");
             }
             out().println();
             positions.print(out());

@@ -36,11 +36,24 @@ public interface ConsumerGroups {
      * @param state the protocol's name for the group's state
      * @param members the clients in the group
      * @param positions the positions at which the group resumes reading
+     * @param starts the offsets at which its consumers began to read partitions in which it has no
+     *     position, as far as the protocol knows them
      */
-    record Group(String name, String state, List<Member> members, List<Position> positions) {
+    record Group(
+            String name,
+            String state,
+            List<Member> members,
+            List<Position> positions,
+            List<Position> starts) {
         public Group {
             members = List.copyOf(members);
             positions = List.copyOf(positions);
+            starts = List.copyOf(starts);
+        }
+
+        /** Creates a group whose starts are unknown. */
+        public Group(String name, String state, List<Member> members, List<Position> positions) {
+            this(name, state, members, positions, List.of());
         }
     }
 

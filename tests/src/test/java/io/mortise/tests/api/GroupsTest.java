@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.spi.testing.Await;
 
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -20,11 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Resetting and deleting the groups of Kafka's consumers. */
 @Timeout(120)
@@ -106,7 +112,7 @@ class GroupsTest {
                         json(
                                 """
                                 {'topic': 'partly', 'partition': 0, 'offset': 0,
-                                 'end': 3, 'lag': 3, 'stalled': false}\
+                                 'end': 3, 'lag': 3, 'lagKnown': true, 'stalled': false}\
                                 """));
         assertThat(api.command(0, "group", "describe", "partly"))
                 .containsPattern("partly +0 +none +3 +3\n");
@@ -115,6 +121,94 @@ class GroupsTest {
                                 .at("/loss/count")
                                 .asInt())
                 .isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"latest, 3, 0", "earliest, 0, 3"})
+    void theLagWithoutACommitCountsFromWhereTheConsumerBegan(String reset, int start, int lag)
+            throws Exception {
+        String name = "began-" + reset;
+        topicOfThree(name);
+        api.post(
+                "/groups/" + name + "/create",
+                "{'to': 'latest', 'topic': '" + name + "', 'partition': 1}");
+        try (var consumer = api.kafka(name, "classic", reset)) {
+            consumer.subscribe(List.of(name));
+            Await.until(
+                    "the start",
+                    () -> {
+                        consumer.poll(Duration.ofMillis(50));
+                        return !consumer.assignment().isEmpty()
+                                && api.get("/groups/" + name).path("lagKnown").asBoolean();
+                    });
+
+            // Neither prefetching nor measuring its lag moves the start.
+            consumer.committed(consumer.assignment());
+            consumer.endOffsets(consumer.assignment());
+            consumer.poll(Duration.ofMillis(200));
+        }
+
+        JsonNode group = api.get("/groups/" + name);
+        assertThat(group.at("/uncommitted/0/offset").asInt()).isEqualTo(start);
+        assertThat(group.path("lag").asInt(-1)).isEqualTo(lag);
+    }
+
+    @Test
+    void theLagIsUnknownWhereAMemberReadsFromAnUnknownOffset() throws Exception {
+        topicOfThree("seeking");
+        api.post("/groups/seeking/create", "{'to': 'latest', 'topic': 'seeking', 'partition': 1}");
+        try (var consumer = api.kafka("seeking", "classic")) {
+            consumer.subscribe(
+                    List.of("seeking"),
+                    new ConsumerRebalanceListener() {
+                        @Override
+                        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                            consumer.seek(new TopicPartition("seeking", 0), 2);
+                        }
+
+                        @Override
+                        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+                    });
+            poll(consumer, 1);
+
+            assertThat(api.get("/groups/seeking").path("lagKnown").asBoolean(true)).isFalse();
+            assertThat(api.command(0, "group", "describe", "seeking"))
+                    .containsPattern("seeking +0 +none +3 +unknown\n");
+            api.await(
+                    "/groups/seeking/history",
+                    it -> it.findValuesAsText("sizeKnown").contains("false"));
+        }
+    }
+
+    @Test
+    void aCreationNeverOverwritesTheFirstCommitOfAConsumer() throws Exception {
+        topicOfThree("raced");
+        var partition = new TopicPartition("raced", 0);
+        for (int round = 0; round < 20; round++) {
+            String name = "raced" + round;
+            try (var consumer = api.kafka(name, "classic")) {
+                consumer.committed(Set.of(partition)); // Connects to the coordinator.
+                var creation =
+                        CompletableFuture.runAsync(
+                                () ->
+                                        api.post(
+                                                "/groups/" + name + "/create",
+                                                "{'to': 'latest', 'topic': 'raced'}"),
+                                Thread::startVirtualThread);
+                consumer.commitSync(Map.of(partition, new OffsetAndMetadata(1)));
+
+                assertThat(
+                                creation.handle(
+                                                (_, refusal) ->
+                                                        refusal == null
+                                                                ? "created"
+                                                                : refusal.getMessage())
+                                        .get())
+                        .containsAnyOf("created", "RESOURCE_EXISTS");
+                assertThat(consumer.committed(Set.of(partition)))
+                        .containsEntry(partition, new OffsetAndMetadata(1));
+            }
+        }
     }
 
     @Test

@@ -250,6 +250,11 @@ final class LiveApi implements AutoCloseable {
      * @param protocol {@code classic} or {@code consumer}
      */
     KafkaConsumer<String, String> kafka(String group, String protocol) {
+        return kafka(group, protocol, "earliest");
+    }
+
+    /** Like {@link #kafka(String, String)}, with a value for {@code auto.offset.reset}. */
+    KafkaConsumer<String, String> kafka(String group, String protocol, String reset) {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
@@ -261,7 +266,7 @@ final class LiveApi implements AutoCloseable {
                         "group.protocol",
                         protocol,
                         "auto.offset.reset",
-                        "earliest",
+                        reset,
                         "enable.auto.commit",
                         "false",
                         "fetch.max.wait.ms",

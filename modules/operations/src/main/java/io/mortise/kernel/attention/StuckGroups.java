@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  *
  * <p>A lag alone proves nothing, because a group never commits past the marker of the last
  * transaction, or past aborted records. A partition is therefore stuck only if its log has a
- * committed record at or after the group's position.
+ * committed record at or after the group's position. If it is unknown where a consumer began, only
+ * the records count that have arrived since it was seen.
  */
 public final class StuckGroups {
     private static final Finding.Kind STUCK =
@@ -68,7 +69,7 @@ public final class StuckGroups {
             int partition,
             long offset,
             long lag,
-            boolean committed,
+            GroupLag.Basis basis,
             boolean hasConsumer,
             long lastedNanos) {}
 
@@ -119,17 +120,22 @@ public final class StuckGroups {
 
     private static Finding finding(Key key, List<Stall> all) {
         Stall worst = all.stream().max(Comparator.comparingLong(Stall::lag)).orElseThrow();
+        boolean exact = isExact(worst.basis());
         String cause =
-                "%s at offset %d of %s-%d, with a lag of %d%s%s"
+                "%s at %soffset %d of %s-%d, with a lag of %s%d%s%s"
                         .formatted(
                                 worst.hasConsumer()
                                         ? "it makes no progress"
                                         : "its consumers have left",
+                                exact ? "" : "or before ",
                                 worst.offset(),
                                 worst.topic(),
                                 worst.partition(),
+                                exact ? "" : "at least ",
                                 worst.lag(),
-                                worst.committed() ? "" : "; it has never committed there",
+                                worst.basis() == GroupLag.Basis.COMMITTED
+                                        ? ""
+                                        : "; it has never committed there",
                                 all.size() == 1 ? "" : "; " + all.size() + " partitions are stuck");
         return new Finding(
                 STUCK,
@@ -144,6 +150,10 @@ public final class StuckGroups {
                         call.allows(Operation.DESCRIBE, ResourceType.GROUP, key.group())
                                 && call.allows(
                                         Operation.DESCRIBE, ResourceType.TOPIC, worst.topic()));
+    }
+
+    private static boolean isExact(GroupLag.Basis basis) {
+        return basis == GroupLag.Basis.COMMITTED || basis == GroupLag.Basis.STARTED;
     }
 
     /** Takes a sample of all groups. May block. */
@@ -192,13 +202,14 @@ public final class StuckGroups {
             Progress state = advance(before.get(at), each, log, now);
             after.put(at, state);
             if (isStuck(state, hasConsumer, log, now)) {
+                long offset = Math.max(state.unreadFrom, log.logStartOffset());
                 stuck.add(
                         new Stall(
                                 at.topic(),
                                 at.partition(),
-                                Math.max(state.unreadFrom, log.logStartOffset()),
-                                each.lag(),
-                                each.committed(),
+                                offset,
+                                isExact(each.basis()) ? each.lag() : each.end() - offset,
+                                each.basis(),
                                 hasConsumer,
                                 now - state.sinceNanos));
             }
@@ -211,11 +222,13 @@ public final class StuckGroups {
         Progress state = known == null ? new Progress() : known;
         Position position = partition.position();
         long end = log.lastStableOffset();
-        // Without a commit, the position follows the log's start, which is not progress.
-        long done = partition.committed() ? position.offset() + position.confirmedBeyond() : -1;
-        if (known == null || done != state.position || done >= end) {
+        // Any other position follows the log's start, which is not progress.
+        boolean exact = isExact(partition.basis());
+        long done = exact ? position.offset() + position.confirmedBeyond() : -1;
+        boolean unread = !exact && state.samplesWithConsumer == 0;
+        if (known == null || unread || done != state.position || done >= end) {
             state.position = done;
-            state.restart(done >= end ? end : position.offset(), end, now);
+            state.restart(!exact || done >= end ? end : position.offset(), end, now);
         } else if (state.unreadFrom >= state.dueEnd || log.logStartOffset() >= end) {
             state.restart(Math.max(state.unreadFrom, log.logStartOffset()), end, now);
         }

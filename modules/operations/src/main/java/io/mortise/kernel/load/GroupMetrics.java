@@ -171,7 +171,13 @@ public final class GroupMetrics implements AutoCloseable {
             Position it = each.position();
             long finished = each.committed() ? it.offset() + it.confirmedBeyond() : -1;
             positions.add(
-                    new ReaderProgress(tenant, group.name(), it.topic(), finished, each.lag()));
+                    new ReaderProgress(
+                            tenant,
+                            group.name(),
+                            it.topic(),
+                            finished,
+                            each.lag(),
+                            behind.known()));
         }
         return new State(
                 new Name(tenant.name(), group.name()),

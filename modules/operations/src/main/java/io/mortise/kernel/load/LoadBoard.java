@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
@@ -62,8 +63,9 @@ public final class LoadBoard {
      * One sample. The components are members of the HTTP API.
      *
      * @param size the stored bytes of a topic, the backlog of a queue or the lag of a group
+     * @param sizeKnown false if the size is only a lower bound
      */
-    public record Point(long time, Rates rates, long size) {}
+    public record Point(long time, Rates rates, long size, boolean sizeKnown) {}
 
     private record Candidate(Key key, String label, double score) {}
 
@@ -98,14 +100,24 @@ public final class LoadBoard {
         return List.copyOf(tracked.points);
     }
 
+    /** Adds a sample in which all sizes are known. */
+    void update(long wallMillis, double seconds, Map<Key, Use> uses, ToLongFunction<Key> sizes) {
+        update(wallMillis, seconds, uses, sizes, Set.of());
+    }
+
     /**
      * Adds a sample.
      *
      * @param uses the resources that were active or have a backlog
      * @param sizes returns the size of a resource, or {@link #GONE}
+     * @param unknown the resources whose size is only a lower bound
      */
     synchronized void update(
-            long wallMillis, double seconds, Map<Key, Use> uses, ToLongFunction<Key> sizes) {
+            long wallMillis,
+            double seconds,
+            Map<Key, Use> uses,
+            ToLongFunction<Key> sizes,
+            Set<Key> unknown) {
         Map<Key, Rates> rates = new HashMap<>();
         var candidates = new PriorityQueue<Candidate>(Comparator.comparingDouble(Candidate::score));
         busiest.values().forEach(it -> it.score *= DECAY);
@@ -144,7 +156,8 @@ public final class LoadBoard {
                                         new Point(
                                                 wallMillis,
                                                 rates.getOrDefault(key, Rates.ZERO),
-                                                sizes.applyAsLong(key));
+                                                sizes.applyAsLong(key),
+                                                !unknown.contains(key));
                                 return !it.getValue().add(key, point, uses.get(key));
                             });
         }

@@ -26,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -237,12 +239,17 @@ public final class LoadSampler implements Registration {
         Map<Key, Long> lags = new HashMap<>();
         positions.forEach(
                 it -> lags.merge(new Key(it.tenant().name(), it.reader()), it.lag(), Long::sum));
+        Set<Key> unknown = new HashSet<>();
+        positions.stream()
+                .filter(it -> !it.lagKnown())
+                .forEach(it -> unknown.add(new Key(it.tenant().name(), it.reader())));
         load.groups()
                 .update(
                         clock.wallMillis(),
                         seconds,
                         load.groupsByTopic().update(positions, seconds),
-                        it -> lags.getOrDefault(it, LoadBoard.GONE));
+                        it -> lags.getOrDefault(it, LoadBoard.GONE),
+                        unknown);
     }
 
     @Override

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -217,7 +216,12 @@ final class GroupReset {
                     case EARLIEST -> 0;
                     case LATEST -> Long.MAX_VALUE;
                     case OFFSET -> offset;
-                    case NEXT -> nextRecord(partition, Objects.requireNonNullElse(from, 0L)) + 1;
+                    case NEXT ->
+                            nextRecord(
+                                            partition,
+                                            pendingFrom.getOrDefault(
+                                                    new Assignment(topic.name(), index), 0L))
+                                    + 1;
                     case TIME ->
                             MessageBrowser.at(List.of(partition), timestampMillis)
                                     .firstEntry()

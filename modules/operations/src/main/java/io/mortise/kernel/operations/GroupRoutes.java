@@ -17,9 +17,11 @@ import io.mortise.kernel.load.Load;
 import io.mortise.kernel.traffic.Rates;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupHolds;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Assignment;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
@@ -247,12 +249,23 @@ final class GroupRoutes {
 
     private Object reset(AdminCall call) {
         GroupReset reset = GroupReset.of(call, topics, browser);
-        return exclusively(() -> reset(call, reset));
+        return change(call, reset.isPreview(), () -> reset(call, reset));
     }
 
-    private Object exclusively(Supplier<Object> change) {
+    /** Runs the preview or the change of the existing group that a request names. */
+    private Object change(AdminCall call, boolean preview, Supplier<Object> change) {
+        return preview ? change.get() : exclusively(call, existing(call).owner(), change);
+    }
+
+    /** Runs a check and a change, while neither operators nor clients change the positions. */
+    private Object exclusively(AdminCall call, ConsumerGroups owner, Supplier<Object> change) {
         changeLock.lock();
-        try {
+        try (Registration _ =
+                owner instanceof ConsumerGroupHolds holds
+                        ? holds.holdCommits(call.tenant(), call.variable("name"))
+                                .toCompletableFuture()
+                                .join()
+                        : () -> {}) {
             return change.get();
         } finally {
             changeLock.unlock();
@@ -279,13 +292,20 @@ final class GroupRoutes {
         String wanted = call.query("protocol").text("protocol");
         String protocol = wanted.isEmpty() ? "kafka" : wanted.toLowerCase(Locale.ROOT);
         GroupReset start = GroupReset.of(call, topics, browser);
-        String name = call.variable("name");
         ConsumerGroups owner = protocols.with(ConsumerGroups.class).get(protocol);
         if (owner == null) {
             throw new RefusedException(
                     Reason.UNKNOWN_RESOURCE,
                     "no running protocol '" + protocol + "' has consumer groups");
-        } else if (new Named(protocol, owner, name).read(call.tenant()) != null) {
+        }
+        Supplier<Object> creation = () -> create(call, protocol, owner, start);
+        return start.isPreview() ? creation.get() : exclusively(call, owner, creation);
+    }
+
+    private static Object create(
+            AdminCall call, String protocol, ConsumerGroups owner, GroupReset start) {
+        String name = call.variable("name");
+        if (new Named(protocol, owner, name).read(call.tenant()) != null) {
             throw new RefusedException(
                     Reason.RESOURCE_EXISTS,
                     "group '" + name + "' exists already: reset its offsets instead");
@@ -307,7 +327,7 @@ final class GroupRoutes {
         String topic = body.text("topic");
         call.require(Operation.READ, ResourceType.TOPIC, topic);
         Guard guard = Guard.of(body);
-        return exclusively(() -> deleteOffsets(call, topic, guard));
+        return change(call, guard.isPreview(), () -> deleteOffsets(call, topic, guard));
     }
 
     private Object deleteOffsets(AdminCall call, String topic, Guard guard) {
@@ -331,7 +351,9 @@ final class GroupRoutes {
     }
 
     private Object delete(AdminCall call, Guard guard) {
-        return exclusively(
+        return change(
+                call,
+                guard.isPreview(),
                 () -> {
                     Found found = existing(call);
                     return guard.perform(
@@ -396,6 +418,7 @@ final class GroupRoutes {
             each.put("offset", position.offset());
             each.put("end", partition.end());
             each.put("lag", partition.lag());
+            each.put("lagKnown", partition.isKnown());
             each.put("stalled", stalled.contains(partition.assignment()));
             (partition.committed() ? positions : uncommitted).add(each);
         }

@@ -664,19 +664,21 @@ paths:
                             offset: {type: integer, format: int64}
                             end: {type: integer, format: int64, description: 'The end offset, or -1 if the partition is unavailable. The lag is then unknown, and given as 0'}
                             lag: {type: integer, format: int64}
+                            lagKnown: {type: boolean}
                             stalled: {type: boolean}
                       uncommitted:
                         type: array
-                        description: The partitions with records in which the group has no offset, although it has one in the same topic. They count towards its lag
+                        description: The partitions with records in which the group has no offset, although it has one in the same topic. Its lag there counts from where its consumers began, or from the start if none is known to have read them
                         items:
                           type: object
                           required: [topic, partition, offset, end, lag, stalled]
                           properties:
                             topic: {type: string}
                             partition: {type: integer}
-                            offset: {type: integer, format: int64, description: The start of the log}
+                            offset: {type: integer, format: int64, description: 'Where its consumers began, or else the start of the log'}
                             end: {type: integer, format: int64}
                             lag: {type: integer, format: int64}
+                            lagKnown: {type: boolean, description: 'False if a member reads from an unknown offset. The lag is then given as 0'}
                             stalled: {type: boolean}
         default: {$ref: '#/components/responses/Refused'}
     delete:
@@ -1200,7 +1202,7 @@ paths:
       x-discards: guarded
       tags: [queues]
       summary: Delete an object with its messages and bindings
-      description: A binding is identified by all its members, and any other object by `name`. Needs the same rights as creating it.
+      description: A binding is identified by all its members, and any other object by `name`. The loss includes the delayed messages of auto-delete exchanges that lose their last destination. Deleting a binding discards nothing. Needs the same rights as creating it.
       parameters:
         - {name: ifUnused, in: query, schema: {type: boolean}, description: 'For a queue: refuse with 409 if it has consumers'}
       requestBody:
@@ -1524,6 +1526,7 @@ components:
               time: {type: integer, format: int64}
               rates: {$ref: '#/components/schemas/Rates'}
               size: {type: integer, format: int64, description: 'The stored bytes of a topic, the backlog of a queue, the lag of a group, or 0'}
+              sizeKnown: {type: boolean, description: False if the size is only a lower bound}
     TopicFlow:
       type: object
       required: [rates, protocols, clients, writingConnectors, readers, readerCount]
@@ -1588,7 +1591,7 @@ components:
         firstOffset: {type: integer, format: int64}
         hidden: {type: integer, format: int64, description: The number of offsets from the transaction's first offset to the end of the partition}
         lastWrite: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
-        openSeconds: {type: [integer, 'null'], format: int64, description: Known only for the oldest transaction of a partition. Reset when the broker restarts}
+        openSeconds: {type: [integer, 'null'], format: int64, description: 'Known only for the oldest transaction of a partition. After a restart, it is a lower bound'}
     Retained:
       type: object
       required: [topic, timestamp, qos, valueBytes, expires]

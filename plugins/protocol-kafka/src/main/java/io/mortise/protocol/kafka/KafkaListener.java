@@ -14,6 +14,7 @@ import io.mortise.protocol.kafka.session.GroupMembers;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.LoginRules;
+import io.mortise.protocol.kafka.session.StartOffsets;
 import io.mortise.protocol.kafka.session.Traffic;
 import io.mortise.protocol.kafka.session.WarmUp;
 import io.mortise.spi.Registration;
@@ -45,6 +46,7 @@ final class KafkaListener implements Protocol {
     private final ApiTable apis;
     private final Traffic traffic;
     private final GroupMembers members;
+    private final StartOffsets starts;
     private final ConnectionSet<KafkaConnection> connections = new ConnectionSet<>();
     private final StartedParts parts = new StartedParts();
     private final Registration listener;
@@ -60,6 +62,7 @@ final class KafkaListener implements Protocol {
         this.maxRequestBytes = Math.toIntExact(config.integer("request.max.bytes"));
         this.logins = new LoginRules(context);
         this.members = new GroupMembers(context.clock());
+        this.starts = new StartOffsets(context.broker().topics(), context.clock());
         this.warmUp = new WarmUp(context.scheduler());
         this.maxIdleMillis = config.integer("connections.max.idle.ms");
         this.sendBufferBytes = Math.toIntExact(config.integer("socket.send.buffer.bytes"));
@@ -68,6 +71,7 @@ final class KafkaListener implements Protocol {
                         context.broker(),
                         context.scheduler(),
                         context.clock(),
+                        starts,
                         new Services.Settings(config.flag("auto.create.topics"), config));
         try {
             var sessions =
@@ -98,6 +102,10 @@ final class KafkaListener implements Protocol {
 
     Traffic traffic() {
         return traffic;
+    }
+
+    StartOffsets starts() {
+        return starts;
     }
 
     ClientQuotas quotas() {

@@ -14,12 +14,13 @@ import io.mortise.protocol.kafka.handler.Handlers;
 import io.mortise.protocol.kafka.handler.ProduceGuard;
 import io.mortise.protocol.kafka.handler.SecurityHandlers;
 import io.mortise.protocol.kafka.session.ApiTable;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.AppendGuard;
 import io.mortise.spi.protocol.AppendStream;
-import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupHolds;
 import io.mortise.spi.protocol.ConsumerGroupImports;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -39,7 +40,7 @@ import java.util.concurrent.CompletionStage;
 final class KafkaServer
         implements Protocol,
                 AppendGuard,
-                ConsumerGroupChanges,
+                ConsumerGroupHolds,
                 ConsumerGroupImports,
                 ProtocolTransactions,
                 TopicNaming,
@@ -116,7 +117,12 @@ final class KafkaServer
 
     @Override
     public CompletionStage<Group> group(TenantId tenant, String name) {
-        return listing.group(tenant, name);
+        return listing.group(tenant, name).thenApply(it -> listener.starts().addTo(tenant, it));
+    }
+
+    @Override
+    public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
+        return changes.holdCommits(tenant, name);
     }
 
     @Override

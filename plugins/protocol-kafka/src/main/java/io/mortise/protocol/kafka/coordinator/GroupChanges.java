@@ -5,10 +5,12 @@ package io.mortise.protocol.kafka.coordinator;
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupHolds;
 import io.mortise.spi.protocol.ConsumerGroupImports;
 import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
 import io.mortise.spi.protocol.ConsumerGroupImports.Import;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.Delete
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Changes groups for the broker's administration API, using the same requests as Kafka's admin
@@ -96,7 +100,7 @@ public final class GroupChanges {
     private CompletionStage<Void> commit(
             Groups groups, TenantId tenant, String name, List<Position> positions) {
         return commitAll(
-                groups,
+                groups::commitDespiteHold,
                 tenant,
                 name,
                 positions.stream()
@@ -125,7 +129,7 @@ public final class GroupChanges {
                         .toList();
         return fetchOffsets(groups, name)
                 .thenAccept(present -> requireReplaceable(name, present, offsets))
-                .thenCompose(_ -> commitAll(groups, tenant, name, commits));
+                .thenCompose(_ -> commitAll(groups::commitOffsets, tenant, name, commits));
     }
 
     /** See {@link ConsumerGroupImports#exportOffsets}. */
@@ -171,7 +175,14 @@ public final class GroupChanges {
     }
 
     private CompletionStage<Void> commitAll(
-            Groups groups, TenantId tenant, String name, List<Commit> commits) {
+            BiFunction<
+                            GroupClient,
+                            OffsetCommitRequestData,
+                            CompletableFuture<OffsetCommitResponseData>>
+                    coordinator,
+            TenantId tenant,
+            String name,
+            List<Commit> commits) {
         Map<String, OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
         for (Commit position : commits) {
             Topic topic = topics.find(tenant, position.topic());
@@ -195,7 +206,8 @@ public final class GroupChanges {
                 new OffsetCommitRequestData()
                         .setGroupId(name)
                         .setTopics(List.copyOf(byTopic.values()));
-        return groups.commitOffsets(GroupListing.client(ApiKeys.OFFSET_COMMIT), commit)
+        return coordinator
+                .apply(GroupListing.client(ApiKeys.OFFSET_COMMIT), commit)
                 .thenAccept(
                         answer ->
                                 answer.topics().stream()
@@ -205,10 +217,24 @@ public final class GroupChanges {
 
     /** See {@link ConsumerGroupChanges#createGroup}. Starts the tenant's coordinator. */
     public CompletionStage<Void> create(TenantId tenant, String name, List<Position> positions) {
+        return started(tenant)
+                .thenCompose(
+                        groups ->
+                                fetchOffsets(groups, name)
+                                        .thenAccept(present -> requireNoOffsets(name, present))
+                                        .thenCompose(_ -> commit(groups, tenant, name, positions)));
+    }
+
+    /** See {@link ConsumerGroupHolds#holdCommits}. Starts the tenant's coordinator. */
+    public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
+        return started(tenant).thenCompose(groups -> groups.holdCommits(name));
+    }
+
+    private CompletionStage<Groups> started(TenantId tenant) {
         var _ = coordinators.find(tenant);
         return coordinators
                 .startEnded(tenant)
-                .thenCompose(
+                .thenApply(
                         _ -> {
                             Groups groups = coordinators.running(tenant);
                             if (groups == null) {
@@ -216,9 +242,7 @@ public final class GroupChanges {
                                         Reason.NOT_READY,
                                         "the group coordinator is starting; try again");
                             }
-                            return fetchOffsets(groups, name)
-                                    .thenAccept(present -> requireNoOffsets(name, present))
-                                    .thenCompose(_ -> commit(groups, tenant, name, positions));
+                            return groups;
                         });
     }
 

@@ -8,6 +8,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.mortise.protocol.kafka.share.DeadLetterTopic;
 import io.mortise.protocol.kafka.share.ShareQueues;
 import io.mortise.protocol.kafka.share.ShareSettings;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -61,6 +62,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Wraps Apache Kafka's group coordinator, which manages classic and KIP-848 consumer groups.
@@ -73,6 +75,7 @@ public final class Groups implements LeadershipListener, AutoCloseable {
 
     private final GroupCoordinatorService service;
     private final GroupAdmission admission;
+    private final CommitGate gate = new CommitGate();
     private final ShareGroups share;
     private final StreamsGroups streams;
     private final LogPartitionWriter writer;
@@ -275,6 +278,17 @@ public final class Groups implements LeadershipListener, AutoCloseable {
     /** Commits offsets. The future completes when the commit is durable. */
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupClient client, OffsetCommitRequestData request) {
+        return gate.pass(request.groupId(), () -> commitDespiteHold(client, request));
+    }
+
+    /** Delays the commits of a group until the result is closed. */
+    CompletionStage<Registration> holdCommits(String groupId) {
+        return gate.hold(groupId);
+    }
+
+    /** Like {@link #commitOffsets}, for the caller of {@link #holdCommits}. */
+    CompletableFuture<OffsetCommitResponseData> commitDespiteHold(
+            GroupClient client, OffsetCommitRequestData request) {
         return admission.offsets(
                 client,
                 request.groupId(),
@@ -287,6 +301,11 @@ public final class Groups implements LeadershipListener, AutoCloseable {
      * stay inside the transaction's {@link WriteGate} until the future completes.
      */
     public CompletableFuture<TxnOffsetCommitResponseData> commitTransactionalOffsets(
+            GroupClient client, TxnOffsetCommitRequestData request) {
+        return gate.pass(request.groupId(), () -> commitInTransaction(client, request));
+    }
+
+    private CompletableFuture<TxnOffsetCommitResponseData> commitInTransaction(
             GroupClient client, TxnOffsetCommitRequestData request) {
         return admission.offsets(
                 client,

@@ -183,6 +183,7 @@ final class FetchOperation {
             settled |= slot.settled();
             Partition log = slot.readable();
             if (log != null) {
+                services.starts().fetched(connection.notes(), log, slot.fetchOffset());
                 slot.skip(connection.emptyRanges().find(log, slot.fetchOffset()));
             }
             if (log != null

@@ -138,6 +138,19 @@ final class FetchTargets implements ClientInfo.Fetched {
     }
 
     @Override
+    public boolean includes(ClientInfo.Listed partition) {
+        for (FetchSlot slot : slots) {
+            Partition log = slot.readable();
+            if (log != null
+                    && log.index() == partition.index()
+                    && log.topic().id().equals(partition.topic())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
     public List<Source> sources() {
         Map<String, StringJoiner> byTopic = new TreeMap<>();
         for (FetchSlot slot : slots) {

@@ -58,6 +58,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                     answer.setErrorCode(lookup.error().code());
                 } else {
                     request.connection().notes().listed(lookup.partition());
+                    services.starts().listed(request, lookup.partition());
                     pending.incrementAndGet();
                     look(request, lookup.partition(), partition, answer, done);
                 }

@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
 import io.mortise.protocol.kafka.mapping.TopicIds;
+import io.mortise.protocol.kafka.session.ClientInfo;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.broker.Topic;
 
@@ -122,7 +123,23 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                         ? CompletableFuture.completedFuture(
                                 new OffsetFetchResponseGroup().setGroupId(asked.groupId()))
                         : offsets(request, groups, rest);
-        return answer.thenApply(found -> merge(request, found, refused));
+        return answer.thenApplyAsync(
+                        found -> noteMissing(request, found), request.connection().loop())
+                .thenApply(found -> merge(request, found, refused));
+    }
+
+    private OffsetFetchResponseGroup noteMissing(
+            Request<?> request, OffsetFetchResponseGroup found) {
+        for (OffsetFetchResponseTopics each : found.topics()) {
+            Topic topic = services.find(request.connection(), each.name());
+            for (OffsetFetchResponsePartitions partition : each.partitions()) {
+                if (topic != null && partition.committedOffset() == NO_OFFSET) {
+                    var missing = new ClientInfo.Listed(topic.id(), partition.partitionIndex());
+                    services.starts().notCommitted(request, found.groupId(), missing);
+                }
+            }
+        }
+        return found;
     }
 
     /**

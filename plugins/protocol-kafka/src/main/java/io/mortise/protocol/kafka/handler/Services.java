@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.protocol.kafka.session.StartOffsets;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Broker;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scheduler runs tasks that may block
  */
-public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings settings) {
+public record Services(
+        Broker broker, Scheduler scheduler, Clock clock, StartOffsets starts, Settings settings) {
     /**
      * The offsets topic. It and the transaction state topic are the only internal topics that
      * clients can see.

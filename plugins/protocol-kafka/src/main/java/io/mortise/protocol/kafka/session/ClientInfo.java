@@ -10,14 +10,14 @@ import io.mortise.spi.protocol.ConnectedClient.Source;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Information from a client's requests, kept for its later requests and the administration API.
- * Stores at most one reference per request and does no work per message. Confined to the event
- * loop.
+ * Does no work per message. Confined to the event loop.
  */
 public final class ClientInfo {
     private String software = "";
@@ -25,14 +25,23 @@ public final class ClientInfo {
     private Fetched fetched = List::of;
     private @Nullable Listed listed;
     private boolean hasWaited;
+    private final Map<Listed, String> starting = new HashMap<>();
 
     /** A partition whose offset the client has looked up. */
-    public record Listed(TopicId topic, int index) {}
+    public record Listed(TopicId topic, int index) {
+        static Listed of(Partition partition) {
+            return new Listed(partition.topic().id(), partition.index());
+        }
+    }
 
     /** The targets of a fetch request. */
     public interface Fetched {
         /** Returns the fetched topics with their partitions and offsets. */
         List<Source> sources();
+
+        default boolean includes(Listed partition) {
+            return false;
+        }
     }
 
     /** Records the client library that ApiVersions reports (KIP-511). */
@@ -61,7 +70,21 @@ public final class ClientInfo {
 
     /** Records the partition of the client's latest offset lookup. */
     public void listed(Partition partition) {
-        listed = new Listed(partition.topic().id(), partition.index());
+        listed = Listed.of(partition);
+    }
+
+    boolean isFetching(Listed partition) {
+        return fetched.includes(partition);
+    }
+
+    /** Records that the client's next fetch of a partition is the start of a group. */
+    void starts(Listed partition, String groupId) {
+        starting.put(partition, groupId);
+    }
+
+    /** Returns the group whose start a fetch of the partition is, or null. */
+    @Nullable String takeStartingGroup(Partition partition) {
+        return starting.isEmpty() ? null : starting.remove(Listed.of(partition));
     }
 
     /** Returns the partition that was listed last, or null after the first call. */

@@ -29,7 +29,8 @@ public final class GroupMembers {
     /** Bounds the delay that a member without heartbeats causes for other consumers. */
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Client(Principal principal, String host, String clientId) {
+    /** Identifies a consumer across its connections. */
+    record Client(Principal principal, String host, String clientId) {
         static Client of(Request<?> request) {
             Identity identity = request.connection().identity();
             return new Client(identity.principal(), identity.host(), request.header().clientId());

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,22 +54,20 @@ final class ClusterRemoveCommand extends BrokerCommand {
                             + " its running nodes has.")
     private boolean force;
 
-    @Option(
-            names = "--dry-run",
-            description = "With --force: shows what would be lost, and changes nothing.")
-    private boolean dryRun;
+    @Mixin private GuardOptions guard = GuardOptions.quiet();
 
     @Override
     void run(ControlClient broker) {
         boolean hasNode =
                 requireNonNull(command).commandLine().getParseResult().hasMatchedPositional(0);
-        if (dryRun && !force) {
-            throw CommandFailure.misused("--dry-run needs --group N and --force");
+        if (guard.isUsed() && !force) {
+            throw CommandFailure.misused(
+                    "--dry-run needs --group N and --force, and so does --confirm");
         } else if (group != null && !hasNode) {
             if (force) {
-                LossPreview.print(broker, group, dryRun, out());
+                LossPreview.print(this, broker, group, guard);
             }
-            if (!dryRun) {
+            if (!guard.isDryRun()) {
                 removeGroup(broker, group);
             }
         } else if (hasNode && group == null && !force) {
@@ -80,7 +79,7 @@ final class ClusterRemoveCommand extends BrokerCommand {
     }
 
     private void removeGroup(ControlClient broker, int id) {
-        broker.delete("/cluster/groups/" + id + (force ? "?force=true" : ""));
+        guard.deleteSilently(this, broker, "/cluster/groups/" + id, force);
         String shown = "";
         for (JsonNode status;
                 !text(status = askForGroup(broker, id), "state").equals("removed"); ) {

@@ -19,14 +19,20 @@ final class LossPreview {
      * @param group the journal group that is removed by force, or null
      */
     static void print(
-            ControlClient broker, @Nullable Integer group, boolean dryRun, PrintWriter out) {
+            BrokerCommand command,
+            ControlClient broker,
+            @Nullable Integer group,
+            GuardOptions guard) {
+        PrintWriter out = command.out();
+        boolean dryRun = guard.isDryRun();
         try {
-            print(
+            JsonNode preview =
                     broker.send(
                             "POST",
                             "/remote/preview-loss" + (group == null ? "" : "?group=" + group),
-                            null),
-                    out);
+                            null);
+            print(preview, out);
+            guard.printBounds(command, preview);
         } catch (CommandFailure failed) {
             if (dryRun) {
                 throw failed;

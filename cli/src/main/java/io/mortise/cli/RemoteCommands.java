@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.time.Instant;
@@ -93,19 +94,16 @@ final class RemoteCommands {
                                 + " and uploads continue.")
         private boolean skipLost;
 
-        @Option(
-                names = "--dry-run",
-                description = "With --skip-lost: shows what would be lost, and changes nothing.")
-        private boolean dryRun;
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
 
         @Override
         void run(ControlClient broker) {
-            if (skipLost) {
-                LossPreview.print(broker, null, dryRun, out());
-            } else if (dryRun) {
-                throw CommandFailure.misused("--dry-run needs --skip-lost");
+            if (guard.isUsed() && !skipLost) {
+                throw CommandFailure.misused("--dry-run needs --skip-lost, and so does --confirm");
+            } else if (skipLost) {
+                LossPreview.print(this, broker, null, guard);
             }
-            if (!dryRun) {
+            if (!guard.isDryRun()) {
                 sync(broker);
             }
         }
@@ -118,7 +116,9 @@ final class RemoteCommands {
                                     "/remote/sync?takeOver="
                                             + takeOver
                                             + (skipLost ? "&skipLost=true" : ""),
-                                    null));
+                                    guard.isUsed()
+                                            ? guard.addTo(ControlClient.MAPPER.createObjectNode())
+                                            : null));
             result.path("lost").forEach(it -> out().println("lost: " + it.asText()));
             if (skipLost) {
                 out().println(text(result, "lostRecords") + " records were given up");
@@ -179,8 +179,11 @@ final class RemoteCommands {
                                 + " missing offsets.")
         private boolean force;
 
+        @Mixin private GuardOptions guard = GuardOptions.quiet();
+
         @Override
         void run(ControlClient broker) {
+            apply &= !guard.isDryRun();
             var body =
                     ControlClient.MAPPER
                             .createObjectNode()
@@ -190,7 +193,8 @@ final class RemoteCommands {
             if (topic != null) {
                 body.put("topic", topic);
             }
-            JsonNode report = broker.send("POST", "/remote/rebuild", body);
+            JsonNode report = broker.send("POST", "/remote/rebuild", guard.addTo(body));
+            guard.printBounds(this, report);
             JsonNode partitions = report.path("partitions");
             boolean fenced = report.path("fenced").asBoolean();
             partitions.forEach(this::print);

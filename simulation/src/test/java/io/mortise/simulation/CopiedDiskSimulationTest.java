@@ -23,7 +23,8 @@ import java.util.random.RandomGenerator;
 @Tag("no-rerun")
 final class CopiedDiskSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 500 : 20;
-    private static final Rebuild.Request REBUILD = new Rebuild.Request(null, true, true, false);
+    private static final Rebuild.Request REBUILD =
+            new Rebuild.Request(null, true, true, _ -> false);
 
     @Test
     void theOriginalLosesNoRecordWithinADay() {

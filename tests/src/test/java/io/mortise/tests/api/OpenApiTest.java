@@ -152,7 +152,7 @@ class OpenApiTest {
     private static void checkDeclaredDiscarding(JsonNode document, JsonNode operation) {
         String id = operation.path("operationId").asText();
         String declared = operation.path("x-discards").asText();
-        assertThat(declared).as("x-discards of %s", id).isIn("never", "guarded", "unguarded");
+        assertThat(declared).as("x-discards of %s", id).isIn("never", "guarded");
         if (declared.equals("guarded")) {
             String previewId = operation.path("x-preview").asText(id);
             JsonNode preview =
@@ -240,6 +240,7 @@ class OpenApiTest {
                     changed,
                     check(cluster, "DELETE", "/connector-pool"),
                     check(cluster, "GET", "/cluster/groups/1"),
+                    check(cluster, "POST", "/cluster/groups/1/delete", "{\"preview\": true}"),
                     check(cluster, "DELETE", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
         }

@@ -239,9 +239,14 @@ class JournalGroupFaultsTest extends JournalFixture {
                         "\n" + lost + " records would be lost")
                 .doesNotContain("stored");
         assertThat(cluster.run("audit")).doesNotContain("SkipLostRecords");
+        assertThat(cluster.run("cluster remove --group 1 --force --confirm none"))
+                .contains("Nothing was changed");
+        String bounds =
+                cluster.run("cluster remove --group 1 --force --dry-run")
+                        .replaceAll("(?s).*--confirm (\\S+).*", "$1");
         var forced =
                 CompletableFuture.supplyAsync(
-                        () -> cluster.run("cluster remove --group 1 --force"),
+                        () -> cluster.run("cluster remove --group 1 --force --confirm " + bounds),
                         Thread::startVirtualThread);
         Await.until("the loss", () -> cluster.run("audit").contains("SkipLostRecords"));
         Files.move(aside, pack);

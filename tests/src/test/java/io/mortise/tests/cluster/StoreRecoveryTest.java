@@ -133,7 +133,12 @@ class StoreRecoveryTest {
         assertThat(run(node, "remote rebuild --topic t"))
                 .contains("missing: offsets 1 to 1", "--apply --force");
         assertThat(run(node, "remote rebuild --apply")).contains("cannot be rebuilt as it was");
-        assertThat(run(node, "remote rebuild --apply --force")).contains("rebuilt indexes: 1");
+        assertThat(run(node, "remote rebuild --apply --confirm none"))
+                .contains("Nothing was changed");
+        String bounds =
+                run(node, "remote rebuild --dry-run").replaceAll("(?s).*--confirm (\\S+).*", "$1");
+        assertThat(run(node, "remote rebuild --apply --confirm " + bounds))
+                .contains("rebuilt indexes: 1");
         assertThat(node.read("t")).containsExactly("0=value-a", "2=value-c");
     }
 

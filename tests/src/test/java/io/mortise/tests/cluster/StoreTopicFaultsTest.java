@@ -169,9 +169,14 @@ class StoreTopicFaultsTest {
         assertThat(cluster.run("remote sync --skip-lost --dry-run"))
                 .contains("offsets 1 to 1", "offsets 3 to 3", "2 records would be lost")
                 .doesNotContain("given up");
+        assertThat(cluster.run("remote sync --skip-lost --confirm none"))
+                .contains("Nothing was changed");
         assertThat(reading).isNotDone();
 
-        assertThat(cluster.run("remote sync --skip-lost"))
+        String bounds =
+                cluster.run("remote sync --skip-lost --dry-run")
+                        .replaceAll("(?s).*--confirm (\\S+).*", "$1");
+        assertThat(cluster.run("remote sync --skip-lost --confirm " + bounds))
                 .contains("offsets 1 to 1", "offsets 3 to 3", "2 records were given up");
         assertThat(reading.get()).containsExactly(written.get(0), written.get(2), written.get(4));
         assertThat(cluster.run("audit")).contains("offsets 3 to 3");

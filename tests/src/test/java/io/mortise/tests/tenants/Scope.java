@@ -63,6 +63,7 @@ enum Scope {
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
                     GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild
+                    POST /cluster/groups/{id}/delete
                     POST /remote/preview-loss; GET,PUT,DELETE /connector-pool; GET /connector-catalog/{name}
                     POST /connector-catalog/{name}/install; POST /connector-catalog/{name}/uninstall
                     """,

@@ -7,7 +7,7 @@ openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused. Each changing operation states in x-discards whether it can discard messages, sessions or positions (never), has a preview and a confirmation for that (guarded), or takes the request as the confirmation (unguarded). A guarded DELETE names the operation that previews it in x-preview.
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses, and values to each x-extensible-enum. A request with an unknown field is refused. Each changing operation states in x-discards whether it can discard messages, sessions or positions. If it can, it has a preview and a confirmation (guarded); otherwise the value is never. A guarded DELETE names the operation that previews it in x-preview.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
@@ -876,7 +876,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: before, in: query, schema: {type: string}}
         - {name: from, in: query, schema: {type: string}}
-        - {name: user, in: query, schema: {type: string}}
+        - {name: user, in: query, schema: {type: string}, description: 'Without a tenant, it also matches `NAME@TENANT`'}
       responses:
         '200':
           description: OK
@@ -985,10 +985,10 @@ paths:
     parameters: [{$ref: '#/components/parameters/id'}]
     delete:
       operationId: removeMember
-      x-discards: unguarded
+      x-discards: never
       tags: [broker]
       summary: Remove a node from the cluster
-      description: Needs `alter` on the cluster resource `broker`. Waits up to 20 s for the removal, unless the node is the active one.
+      description: Needs `alter` on the cluster resource `broker`. Refused unless a majority of the remaining voters is in sync, so no acknowledged message is lost. Waits up to 20 s for the removal, unless the node is the active one.
       responses:
         '200':
           description: OK

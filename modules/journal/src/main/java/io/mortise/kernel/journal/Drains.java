@@ -4,6 +4,8 @@
 package io.mortise.kernel.journal;
 
 import io.mortise.kernel.admin.AdminCall;
+import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.cluster.JournalGroups;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
@@ -14,6 +16,7 @@ import io.mortise.kernel.remote.LostRecords;
 import io.mortise.kernel.remote.PackEpochs;
 import io.mortise.kernel.remote.RemoteAccess;
 import io.mortise.kernel.remote.TierService;
+import io.mortise.kernel.remote.service.PackLosses;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.topic.BrokerTopic;
@@ -84,12 +87,35 @@ final class Drains implements AutoCloseable {
         return describe(require(metadata.image(), number(call)));
     }
 
-    /** Handles {@code DELETE /cluster/groups/{id}}, and does not wait for the drain. Blocks. */
-    Object begin(AdminCall call) {
-        boolean force = call.query("force").flag("force");
+    /** Handles the removal of a group or its preview, and does not wait for the drain. Blocks. */
+    Object begin(AdminCall call, Guard guard) {
+        call.query("force");
         int id = number(call);
+        boolean force = guard.isForced();
+        boolean removed = require(metadata.image(), id).stage() == JournalGroup.Stage.REMOVED;
+        Loss loss =
+                force && !removed && (guard.isPreview() || guard.isConfirmation())
+                        ? lossOf(id)
+                        : Loss.NONE;
+        if (guard.isPreview()) {
+            return guard.answer(Map.of("id", id, "removed", removed), loss);
+        }
+        guard.admit(loss);
         JournalGroup.Stage stage = Stages.join(metadata.change(image -> decide(image, id, force)));
-        return Map.of("id", id, "removed", stage == JournalGroup.Stage.REMOVED);
+        return guard.answer(Map.of("id", id, "removed", stage == JournalGroup.Stage.REMOVED), loss);
+    }
+
+    /** Returns what a forced removal gives up. A drain without force loses nothing. */
+    private Loss lossOf(int id) {
+        return PackLosses.of(requireTiering().previewLoss(id));
+    }
+
+    private TierService requireTiering() {
+        if (tiering == null) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG, "the active node has no section remoteStorage");
+        }
+        return tiering;
     }
 
     private static int number(AdminCall call) {
@@ -193,14 +219,10 @@ final class Drains implements AutoCloseable {
                         .filter(it -> it.stage() == JournalGroup.Stage.ABANDONED)
                         .map(JournalGroup::id)
                         .collect(Collectors.toSet());
-        var lost = new LostRecords(abandoned::contains);
+        var lost = LostRecords.ofPlaces(abandoned::contains);
         try {
-            if (tiering == null) {
-                throw new RefusedException(
-                        Reason.INVALID_CONFIG, "the active node has no section remoteStorage");
-            }
-            Stages.join(tiering.cycleNow(abandoned.isEmpty() ? null : lost));
-            problem = tiering.packObstacle();
+            Stages.join(requireTiering().cycleNow(abandoned.isEmpty() ? null : lost));
+            problem = requireTiering().packObstacle();
         } finally {
             cycleNanos = clock.nanoTime();
             pauseNanos = Math.clamp(pauseNanos * 3 / 2, TICK_NANOS, MAX_PAUSE_NANOS);

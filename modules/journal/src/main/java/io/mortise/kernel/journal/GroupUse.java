@@ -6,6 +6,7 @@ package io.mortise.kernel.journal;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admin.AdminHandler;
+import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.peer.PeerLink;
@@ -52,11 +53,11 @@ final class GroupUse {
         watch(node, groups, monitor);
     }
 
-    static void addRoutes(ActiveNode node, AdminHandler status, AdminHandler removal) {
+    static void addRoutes(ActiveNode node, AdminHandler status, Guard.Deletion removal) {
         node.admin()
                 .route("GET", "/cluster/groups/{id}", Right.toBroker(Operation.DESCRIBE), status);
-        node.admin()
-                .route("DELETE", "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), removal);
+        Guard.addDeletion(
+                node.admin(), "/cluster/groups/{id}", Right.toBroker(Operation.ALTER), removal);
     }
 
     private static void watch(ActiveNode node, KnownGroups groups, GroupMonitor monitor) {

@@ -92,7 +92,7 @@ public final class JournalService implements JournalRole {
 
     @Override
     public void activate(ActiveNode node) {
-        GroupUse.addRoutes(node, ClusterRoutes::refuse, ClusterRoutes::refuse);
+        GroupUse.addRoutes(node, ClusterRoutes::refuse, (call, _) -> ClusterRoutes.refuse(call));
     }
 
     @Override

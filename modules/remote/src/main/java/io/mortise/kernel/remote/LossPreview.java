@@ -7,12 +7,14 @@ import static java.util.stream.Collectors.groupingBy;
 import io.mortise.kernel.partition.TieredLog;
 import io.mortise.kernel.partition.TieredLog.StoredStub;
 import io.mortise.kernel.record.BatchStub;
+import io.mortise.kernel.record.PackId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,12 +35,14 @@ public final class LossPreview {
      * @param lost describes the ranges of the lost records
      * @param unreachable the nodes that may have copies, which a forced removal does not wait for
      * @param unchecked why a store or a group could not be read; none of its records is counted
+     * @param packs the packs of the lost records
      */
     public record Findings(
             long lostRecords,
             List<String> lost,
             List<String> unreachable,
-            List<String> unchecked) {}
+            List<String> unchecked,
+            Set<PackId> packs) {}
 
     private static final class CheckedBody implements PackReader.Body {
         final StoredStub stored;
@@ -75,6 +79,7 @@ public final class LossPreview {
     private final LostRecords lost;
     private final Set<String> unreachable = new ConcurrentSkipListSet<>();
     private final Map<Integer, String> unchecked = new TreeMap<>();
+    private final Set<PackId> lostPacks = new HashSet<>();
     private final List<CheckedBody> window = new ArrayList<>();
     private long windowBytes;
 
@@ -90,7 +95,7 @@ public final class LossPreview {
             this.lost = new LostRecords();
             this.reader = access.packs;
         } else {
-            this.lost = new LostRecords(abandonedGroup::equals);
+            this.lost = LostRecords.ofPlaces(abandonedGroup::equals);
             this.reader =
                     new PackReader(
                             access.groups().withoutUnreachableNodes(unreachable::add)::read,
@@ -115,7 +120,8 @@ public final class LossPreview {
                 lost.count(),
                 lost.ranges(),
                 lost.count() == 0 ? List.of() : List.copyOf(unreachable),
-                List.copyOf(unchecked.values()));
+                List.copyOf(unchecked.values()),
+                Set.copyOf(lostPacks));
     }
 
     private void visit(TieredLog log, StoredStub stored) {
@@ -140,6 +146,7 @@ public final class LossPreview {
             List<LostRecords.Range> ranges = new ArrayList<>();
             for (CheckedBody body : window) {
                 if (copies.find(body.stub(), body.stored.from()) == null) {
+                    lostPacks.add(body.stub().pack());
                     ranges.add(new LostRecords.Range(body.stored.from(), body.stored.to()));
                 }
             }

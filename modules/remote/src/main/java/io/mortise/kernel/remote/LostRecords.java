@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * The records that one cycle gives up, or would give up, at the request of an operator.
@@ -35,7 +36,7 @@ public final class LostRecords {
     }
 
     private final Map<String, Rest> unlisted = new TreeMap<>();
-    private final IntPredicate places;
+    private final Predicate<PackId> packs;
     private long records;
 
     /** Gives up the lost packs of every place. */
@@ -43,13 +44,22 @@ public final class LostRecords {
         this(_ -> true);
     }
 
+    private LostRecords(Predicate<PackId> packs) {
+        this.packs = packs;
+    }
+
     /** Gives up the lost packs of the {@linkplain PackId#place places} that pass a test. */
-    public LostRecords(IntPredicate places) {
-        this.places = places;
+    public static LostRecords ofPlaces(IntPredicate places) {
+        return new LostRecords(pack -> places.test(pack.place()));
+    }
+
+    /** Gives up only the packs that a preview has found. */
+    public static LostRecords shownBy(LossPreview.Findings preview) {
+        return new LostRecords(preview.packs()::contains);
     }
 
     boolean covers(PackId pack) {
-        return places.test(pack.place());
+        return packs.test(pack);
     }
 
     /** Notes ascending ranges whose loss is committed. */

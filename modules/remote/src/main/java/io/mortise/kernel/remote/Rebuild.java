@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * One run of {@code remote rebuild}, which replaces the indexes that are unreadable or name missing
@@ -44,10 +45,11 @@ public final class Rebuild {
      * @param topic null for all topics
      * @param apply false to change nothing
      * @param takeOver whether to claim the store from another broker
-     * @param force whether to accept an index that may differ from the lost one
+     * @param accepted tests an index that may differ from the lost one, last just before its
+     *     commit. It may throw a refusal
      */
     public record Request(
-            @Nullable TopicId topic, boolean apply, boolean takeOver, boolean force) {}
+            @Nullable TopicId topic, boolean apply, boolean takeOver, Predicate<Row> accepted) {}
 
     /**
      * The plan for one partition, as the API shows it.
@@ -160,7 +162,7 @@ public final class Rebuild {
     }
 
     private void requireConsent(Row row) {
-        if (request.apply && !request.force && !row.complete) {
+        if (request.apply && !row.complete && !request.accepted.test(row)) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "the index of topic '%s' partition %d cannot be rebuilt as it was. Put the missing objects back, choose another topic with --topic, or accept the difference with --force"

@@ -5,7 +5,10 @@ package io.mortise.kernel.remote.service;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Right;
+import io.mortise.kernel.remote.LossPreview;
 import io.mortise.kernel.remote.LostRecords;
 import io.mortise.kernel.remote.Rebuild;
 import io.mortise.kernel.remote.TierService;
@@ -21,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * {@code /remote}: the state, the synchronization, the check and the repair of the object store.
@@ -66,16 +71,23 @@ final class RemoteRoutes {
                 "POST",
                 "/remote/preview-loss",
                 Right.toBroker(Operation.ALTER),
-                call -> require(service).previewLoss(abandonedGroup(call.query("group"))));
+                call ->
+                        describe(
+                                require(service).previewLoss(abandonedGroup(call.query("group")))));
         router.route(
                 "POST",
                 "/remote/rebuild",
                 Right.toBroker(Operation.ALTER),
-                call ->
-                        require(service)
-                                .rebuild(rebuildRequest(topics, call))
-                                .toCompletableFuture()
-                                .join());
+                call -> rebuild(require(service), topics, call));
+    }
+
+    private static Object describe(LossPreview.Findings found) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("lostRecords", found.lostRecords());
+        row.put("lost", found.lost());
+        row.put("unreachable", found.unreachable());
+        row.put("unchecked", found.unchecked());
+        return new Guard(true, null, false).answer(row, PackLosses.of(found));
     }
 
     private static Object noStore() {
@@ -97,7 +109,20 @@ final class RemoteRoutes {
             AdminCall call,
             Supplier<@Nullable String> backupGaps) {
         AdminCall.Query query = call.query("takeOver", "skipLost");
-        var lost = new LostRecords();
+        Guard guard = Guard.of(call.optionalBody(Guard.members()));
+        boolean guarded = guard.isPreview() || guard.isConfirmation();
+        LossPreview.Findings found =
+                guarded && query.flag("skipLost") ? service.previewLoss(null) : null;
+        Loss expected =
+                Loss.sum(
+                        List.of(
+                                found == null ? Loss.NONE : PackLosses.of(found),
+                                ofTakeOver(query.flag("takeOver"))));
+        if (guard.isPreview()) {
+            return guard.answer(Map.of("deletedObjects", 0), expected);
+        }
+        guard.admit(expected);
+        LostRecords lost = found == null ? new LostRecords() : LostRecords.shownBy(found);
         Map<String, Object> answer = new LinkedHashMap<>();
         try {
             answer.put(
@@ -137,25 +162,59 @@ final class RemoteRoutes {
         if (warning != null) {
             answer.put("warning", warning);
         }
-        return answer;
+        return guard.answer(answer, new Loss(lost.count(), 0, lost.ranges(), List.of()));
+    }
+
+    /** The records of another broker have no bounds, because this one cannot count them. */
+    private static Loss ofTakeOver(boolean takeOver) {
+        return takeOver
+                ? new Loss(
+                        0,
+                        0,
+                        List.of(
+                                "any other broker that uses the store is fenced, and its records"
+                                        + " are deleted after a day"),
+                        List.of())
+                : Loss.NONE;
     }
 
     private static @Nullable Integer abandonedGroup(AdminCall.Query query) {
         return query.has("group") ? (int) query.number("group", 0, 1, Integer.MAX_VALUE) : null;
     }
 
-    private static Rebuild.Request rebuildRequest(BrokerTopics topics, AdminCall call) {
-        AdminCall.Body body = call.optionalBody("topic", "apply", "takeOver", "force");
+    private static Object rebuild(TierService service, BrokerTopics topics, AdminCall call) {
+        AdminCall.Body body =
+                call.optionalBody(Guard.members("topic", "apply", "takeOver", "force"));
         String name = body.optional("topic");
         Topic topic = name == null ? null : topics.find(call.tenant(), name);
         if (name != null && topic == null) {
             throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
         }
-        return new Rebuild.Request(
-                topic == null ? null : topic.id(),
-                body.flag("apply"),
-                body.flag("takeOver"),
-                body.flag("force"));
+        Guard guard = Guard.of(body, body.flag("preview") || !body.flag("apply"));
+        Loss takeOver = ofTakeOver(body.flag("takeOver"));
+        Predicate<Rebuild.Row> accepted =
+                row -> {
+                    guard.admit(lossOf(row));
+                    return guard.isForced() || guard.isConfirmation();
+                };
+        var request =
+                new Rebuild.Request(
+                        topic == null ? null : topic.id(),
+                        !guard.isPreview(),
+                        body.flag("takeOver"),
+                        accepted);
+        Rebuild.Report report = service.rebuild(request).toCompletableFuture().join();
+        Stream<Loss> losses =
+                report.partitions().stream().filter(it -> !it.complete()).map(RemoteRoutes::lossOf);
+        return guard.answer(report, Loss.sum(Stream.concat(losses, Stream.of(takeOver)).toList()));
+    }
+
+    private static Loss lossOf(Rebuild.Row row) {
+        String finding =
+                "the index of topic '%s' partition %d differs from the lost one, and lacks %d offsets"
+                        .formatted(row.topic(), row.partition(), row.missingOffsets());
+        String subject = row.tenant() + " " + finding + " " + row.gaps();
+        return new Loss(row.missingOffsets(), 0, List.of(finding), List.of(Loss.mark(subject, 0)));
     }
 
     private static TierService require(@Nullable TierService service) {

@@ -37,13 +37,22 @@ paths:
   /remote/sync:
     post:
       operationId: syncRemote
-      x-discards: unguarded
+      x-discards: guarded
       tags: [broker]
       summary: Upload what is due, write a backup and delete unneeded objects
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
       parameters:
         - {name: takeOver, in: query, description: Ends this broker's fencing and fences the other one, schema: {type: boolean}}
         - {name: skipLost, in: query, description: Gives up the records of missing or damaged packs, schema: {type: boolean}}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
+              additionalProperties: false
       responses:
         '200':
           description: OK
@@ -57,6 +66,7 @@ paths:
                   lostRecords: {type: integer, format: int64, description: The number of records that `skipLost` has given up}
                   lost: {type: array, items: {type: string}, description: The first 1000 ranges of their offsets}
                   warning: {type: string, description: Present while the alarm `remote-ahead` keeps older objects}
+                  loss: {$ref: '#/components/schemas/Loss'}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/check:
@@ -102,12 +112,13 @@ paths:
                   lost: {type: array, items: {type: string}, description: The first 1000 ranges of their offsets}
                   unreachable: {type: array, items: {type: string}, description: The group's nodes that may have those records but do not answer}
                   unchecked: {type: array, items: {type: string}, description: Why the store or a group could not be read. Its records are not counted}
+                  loss: {$ref: '#/components/schemas/Loss'}
         default: {$ref: '#/components/responses/Refused'}
 
   /remote/rebuild:
     post:
       operationId: rebuildRemote
-      x-discards: unguarded
+      x-discards: guarded
       tags: [broker]
       summary: Plan or apply a rebuild of lost indexes from the data objects
       description: Needs `alter` on the cluster resource `broker`. Refused if the broker has no object store.
@@ -123,6 +134,8 @@ paths:
                 apply: {type: boolean, description: 'If omitted, nothing is changed'}
                 takeOver: {type: boolean, description: Ends this broker's fencing and fences the other one}
                 force: {type: boolean, description: Also applies plans that are not complete}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
               additionalProperties: false
       responses:
         '200':
@@ -135,6 +148,7 @@ paths:
                 properties:
                   applied: {type: boolean}
                   fenced: {type: boolean, description: Whether the broker was fenced before the request}
+                  loss: {$ref: '#/components/schemas/Loss'}
                   partitions:
                     type: array
                     items:

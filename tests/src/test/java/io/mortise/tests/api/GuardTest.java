@@ -11,6 +11,9 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
+
+import io.mortise.spi.testing.Await;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Previews and confirmations of deletions, of replays, and of lower retentions and limits. */
 @Timeout(120)
@@ -38,7 +42,7 @@ class GuardTest {
 
     @BeforeAll
     static void start() throws Exception {
-        api = new LiveApi(data);
+        api = new LiveApi(data, "connector-copy");
         connection = api.amqp("guard");
         channel = connection.createChannel();
         channel.confirmSelect();
@@ -313,12 +317,12 @@ class GuardTest {
                 "timer", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
         declare("timed", Map.of());
         channel.queueBind("timed", "timer", "");
-        delay();
+        delay("timer");
         String path = "/delayed/amq.exchange.timer/delete";
         String exchanges = "/topology/exchanges/delete";
         String cancellation = confirmation("POST", path, "");
         String deletion = confirmation("POST", exchanges, "'name': 'timer', ");
-        delay();
+        delay("timer");
 
         assertThat(api.refused(409, "POST", exchanges, deletion))
                 .contains("exchange 'timer' has 2 delayed messages");
@@ -328,14 +332,89 @@ class GuardTest {
         assertThat(api.post(exchanges, deletion).at("/loss/count").asInt()).isOne();
     }
 
+    @Test
+    void lastQueueOfAnAutoDeleteExchangeIsPreviewedWithItsDelayedMessages() throws Exception {
+        channel.exchangeDeclare(
+                "brief", "x-delayed-message", true, true, Map.of("x-delayed-type", "fanout"));
+        for (String queue : List.of("first", "last")) {
+            declare(queue, Map.of());
+            channel.queueBind(queue, "brief", "");
+        }
+        delay("brief");
+        String path = DELETE_QUEUE;
+        String last = "'name': 'last', ";
+        String early = confirmation("POST", path, last);
+        api.command(0, "queue", "delete", "first");
+        String binding = "{'source': 'brief', 'destination': 'last', 'bounds': []}";
+        assertThat(api.post("/topology/bindings/delete", binding).path("changed").asBoolean())
+                .isFalse();
+
+        assertThat(api.refused(409, "POST", path, early))
+                .contains("exchange 'brief' has 1 delayed messages");
+        assertThat(api.command(1, "queue", "delete", "last"))
+                .contains("exchange 'brief' has 1 delayed messages");
+        assertThat(api.post(path, confirmation("POST", path, last)).at("/loss/count").asInt())
+                .isOne();
+        assertThat(column(api.get("/exchanges").path("exchanges"), "name")).doesNotContain("brief");
+    }
+
+    @Test
+    void exchangeDeletionCountsEveryMessageThatWasDelayedBesideIt() throws Exception {
+        channel.exchangeDeclare(
+                "busy", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        declare("awaiting", Map.of());
+        channel.queueBind("awaiting", "busy", "");
+        var later =
+                new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 3_600_000)).build();
+        var acknowledged = new AtomicInteger();
+        Channel publisher = connection.createChannel();
+        publisher.confirmSelect();
+        Thread publishing =
+                Thread.startVirtualThread(
+                        () -> {
+                            try {
+                                while (true) {
+                                    publisher.basicPublish("busy", "", later, new byte[1]);
+                                    publisher.waitForConfirmsOrDie();
+                                    acknowledged.incrementAndGet();
+                                }
+                            } catch (IOException
+                                    | InterruptedException
+                                    | ShutdownSignalException _) {
+                                // The exchange has refused a message, or is gone.
+                            }
+                        });
+        Await.until("some messages", () -> acknowledged.get() > 20);
+
+        JsonNode answer = api.post("/topology/exchanges/delete", "{'name': 'busy'}");
+        publishing.join();
+
+        assertThat(answer.at("/loss/count").asInt()).isGreaterThanOrEqualTo(acknowledged.get());
+    }
+
+    @Test
+    void confirmationSparesANewConnectorOfTheSameName() {
+        String sink =
+                "{'name': 'archive', 'plugin': 'connector-copy', 'topics': ['none'], 'settings':"
+                        + " {'output.topic': 'archived'}}";
+        String path = "/connectors/archive/delete";
+        api.post("/connectors", sink);
+        String deletion = confirmation("POST", path, "");
+        api.post(path, deletion);
+        api.post("/connectors", sink);
+
+        assertThat(api.refused(409, "POST", path, deletion)).contains("preview again");
+        api.post(path, confirmation("POST", path, ""));
+    }
+
     private static void retain(String topic) {
         api.post("/messages", "{'topic': '" + topic + "', 'value': 'x', 'retain': true}");
     }
 
-    private static void delay() throws Exception {
+    private static void delay(String exchange) throws Exception {
         var later =
                 new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 3_600_000)).build();
-        channel.basicPublish("timer", "", later, new byte[1]);
+        channel.basicPublish(exchange, "", later, new byte[1]);
         channel.waitForConfirmsOrDie();
     }
 

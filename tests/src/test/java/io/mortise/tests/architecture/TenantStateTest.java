@@ -60,6 +60,7 @@ final class TenantStateTest {
                             "Catalog",
                             "ConnectorAuthor",
                             "ConnectorJournal",
+                            "ConnectorSerials",
                             "ExactlyOnceMarks",
                             "HeldLogLoader",
                             "OffsetLog",
@@ -71,6 +72,7 @@ final class TenantStateTest {
                     Set.of("BanList", "DeclaredHosts", "DeletedTenants"),
                     "belongs to the broker or the cluster",
                     Set.of(
+                            "PluginCatalog",
                             "BrokerLeases",
                             "SuppliedAccess",
                             "ClusterDefinitions",

@@ -79,9 +79,26 @@ public final class TenantContents {
         return counts;
     }
 
-    /** Returns the messages that {@link #removeRemainingState} would discard. Blocks. */
+    /** Returns the messages that {@link #removeRemainingState(TenantId)} would discard. Blocks. */
     Loss remainingMessages(TenantId tenant) {
-        return new RetainedSelection(retained, tenant, new AddressFilter("#"), _ -> true).preview();
+        return allRetained(tenant).preview();
+    }
+
+    private RetainedSelection allRetained(TenantId tenant) {
+        return new RetainedSelection(retained, tenant, new AddressFilter("#"), _ -> true);
+    }
+
+    /**
+     * Like {@link #removeRemainingState(TenantId)}, but keeps the messages that are later than an
+     * admitted loss. Each of those has a topic, which prevents the tenant's deletion.
+     */
+    void removeRemainingState(TenantId tenant, Loss admitted) {
+        allRetained(tenant).delete(new Guard(false, admitted.bounds(), false));
+        removeSettings(tenant);
+    }
+
+    private void removeSettings(TenantId tenant) {
+        protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(tenant));
     }
 
     /**
@@ -89,7 +106,7 @@ public final class TenantContents {
      */
     void removeRemainingState(TenantId tenant) {
         retained.deleteAll(tenant);
-        protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(tenant));
+        removeSettings(tenant);
     }
 
     /** Implements {@link io.mortise.spi.broker.Broker#deleteTenantState}. Blocks. */

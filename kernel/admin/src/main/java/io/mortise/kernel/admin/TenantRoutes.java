@@ -283,7 +283,7 @@ public final class TenantRoutes {
         if (isolated && !virtualHost) {
             // Removed first, so that the deletion can be repeated after a failure.
             tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
-            contents.removeRemainingState(id);
+            contents.removeRemainingState(id, loss);
         }
         // Checked again, so that a new user or rule cannot end up in a tenant that is not isolated.
         boolean deleted =
@@ -298,6 +298,7 @@ public final class TenantRoutes {
                 // Logins are refused only from now on, so a client may have connected since the
                 // count.
                 contents.deleteSessions(id);
+                contents.removeRemainingState(id);
                 tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
             }
             return guard.answer(Map.of(), loss);

@@ -11,6 +11,7 @@ import io.mortise.kernel.delivery.publish.ExemptHolding;
 import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
+import io.mortise.kernel.partition.LogDiscards;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.kernel.runtime.Stages;
@@ -259,6 +260,7 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
         if (link != null) { // The link has taken the topic while this call was waiting.
             throw LinkOwner.readOnly(topic.name(), link).asException();
         }
+        LogDiscards.requireUnsealed(topic.partition(batch.partition()));
         String fullDisk = holding.fullDisk();
         if (fullDisk != null) {
             throw new RefusedException(

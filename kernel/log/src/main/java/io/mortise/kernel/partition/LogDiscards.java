@@ -6,6 +6,8 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +22,16 @@ public final class LogDiscards {
     public static Registration seal(List<Partition> partitions) {
         partitions.forEach(it -> ((PartitionLog) it).state().setSealed(true));
         return () -> partitions.forEach(it -> ((PartitionLog) it).state().setSealed(false));
+    }
+
+    /**
+     * Throws a {@link RefusedException} if a partition is sealed. For messages that are stored
+     * outside it until they are due.
+     */
+    public static void requireUnsealed(@Nullable Partition partition) {
+        if (partition instanceof PartitionLog log) {
+            log.state().requireUnsealed();
+        }
     }
 
     /**

@@ -221,8 +221,23 @@ public final class ConnectorRuntime implements AutoCloseable {
                                         image -> {
                                             requireNone(image, definition.name());
                                             return new Change<>(
-                                                    put(definition, author), definition);
+                                                    creation(image, definition, author),
+                                                    definition);
                                         }));
+    }
+
+    private List<MetadataRecord> creation(
+            MetadataImage image, ConnectorDefinition definition, ConnectorAuthor author) {
+        List<MetadataRecord> records = put(definition, author);
+        if (metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+            records.addFirst(ConnectorSerials.creation(image, definition.name()));
+        }
+        return records;
+    }
+
+    /** Returns a number that differs from that of each earlier connector of the name. */
+    public long serial(String name) {
+        return ConnectorSerials.of(metadata.image(), name);
     }
 
     private static void requireNone(MetadataImage image, String name) {
@@ -363,19 +378,31 @@ public final class ConnectorRuntime implements AutoCloseable {
      * link become writable.
      */
     public CompletionStage<ConnectorDefinition> remove(String name) {
-        existing(metadata.image(), name);
-        // A connector can be removed even if the positions are unavailable.
-        return identity.idFor(name).exceptionally(_ -> "").thenCompose(_ -> removeDefinition(name));
+        return remove(name, serial(name));
     }
 
-    private CompletionStage<ConnectorDefinition> removeDefinition(String name) {
+    /** Like {@link #remove(String)}, but refuses a connector of another {@link #serial}. */
+    public CompletionStage<ConnectorDefinition> remove(String name, long serial) {
+        existing(metadata.image(), name);
+        // A connector can be removed even if the positions are unavailable.
+        return identity.idFor(name)
+                .exceptionally(_ -> "")
+                .thenCompose(_ -> removeDefinition(name, serial));
+    }
+
+    private CompletionStage<ConnectorDefinition> removeDefinition(String name, long serial) {
         return metadata.change(
                 image -> {
                     ConnectorDefinition old = existing(image, name);
+                    if (ConnectorSerials.of(image, name) != serial) {
+                        throw new RefusedException(
+                                Reason.IN_USE, "connector " + name + " has been created again");
+                    }
                     List<MetadataRecord> records =
                             new ArrayList<>(LinkRules.release(image, name, _ -> 0L));
                     records.add(new ConnectorRemoved(name));
                     records.addAll(ConnectorAuthor.removal(image, name));
+                    records.addAll(ConnectorSerials.removal(image, name));
                     return new Change<>(records, old);
                 });
     }

@@ -20,6 +20,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ProtocolTopology;
 import io.mortise.spi.protocol.ProtocolTopology.Actor;
 import io.mortise.spi.protocol.ProtocolTopology.Tightening;
+import io.mortise.spi.protocol.TopologyObject;
 import io.mortise.spi.protocol.TopologyObject.QueueObject;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
@@ -27,15 +28,17 @@ import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Guards the deletion of queues and exchanges, and finds what a changed policy would discard.
- * Blocks.
+ * Guards the deletion of queues, exchanges and bindings, and finds what a changed policy would
+ * discard. Blocks.
  */
 record QueueLosses(
         BrokerTopics topics,
@@ -43,18 +46,60 @@ record QueueLosses(
         HeldDirectory held,
         RunningProtocols protocols,
         Clock clock) {
-    /** Returns the messages that an exchange still delays. */
-    Loss ofExchange(ProtocolTopology topology, TenantId tenant, String name) {
-        String topicName = topology.topicOfExchange(tenant, name);
-        Topic topic = topicName == null ? null : topics.find(tenant, topicName);
-        return topic == null
-                ? Loss.NONE
-                : DelayedRoutes.lossOfAll(held, topic, "exchange '" + name + "'");
+    /** Deletes an exchange or a binding or previews that, and returns the answer. */
+    Object delete(ProtocolTopology topology, Actor actor, TopologyObject object, Guard guard) {
+        Map<String, Topic> delaying = delayTopics(topology, actor.principal().tenant(), object);
+        Loss loss = ofDelayed(delaying);
+        if (guard.isPreview()) {
+            return guard.answer(Map.of("changed", false), loss);
+        }
+        guard.admit(loss); // A request that is refused anyway must not disturb the publishers.
+        try (Registration _ = seal(delaying.values())) {
+            loss = ofDelayed(delaying);
+            guard.admit(loss);
+            return guard.answer(Map.of("changed", topology.delete(actor, object)), loss);
+        }
+    }
+
+    private static Registration seal(Collection<Topic> sealed) {
+        List<Registration> seals = sealed.stream().map(TopicLosses::seal).toList();
+        return () -> seals.forEach(Registration::close);
+    }
+
+    /** Returns the topics with the delayed messages of the exchanges that a deletion removes. */
+    private Map<String, Topic> delayTopics(
+            ProtocolTopology topology, TenantId tenant, TopologyObject object) {
+        Map<String, Topic> found = new TreeMap<>();
+        for (String exchange : RemovedExchanges.by(object, tenant, protocols)) {
+            String name = topology.topicOfExchange(tenant, exchange);
+            Topic topic = name == null ? null : topics.find(tenant, name);
+            if (topic != null) {
+                found.put(exchange, topic);
+            }
+        }
+        return found;
+    }
+
+    private Loss ofDelayed(Map<String, Topic> byExchange) {
+        return Loss.sum(
+                byExchange.entrySet().stream()
+                        .map(
+                                it ->
+                                        DelayedRoutes.lossOfAll(
+                                                held,
+                                                it.getValue(),
+                                                "exchange '" + it.getKey() + "'"))
+                        .toList());
     }
 
     /** Deletes a queue or previews that, and returns the answer. */
     Object delete(
-            ProtocolTopology topology, Actor actor, String name, boolean ifUnused, Guard guard) {
+            ProtocolTopology topology,
+            Actor actor,
+            QueueObject object,
+            boolean ifUnused,
+            Guard guard) {
+        String name = object.name();
         NamedQueue queue =
                 AdministeredQueue.withClientsName(
                         actor.principal().tenant(), name, queues, protocols);
@@ -64,9 +109,12 @@ record QueueLosses(
             return guard.answer(Map.of("changed", false), Loss.NONE);
         }
         Topic log = logOf(queue);
+        Map<String, Topic> delaying = delayTopics(topology, actor.principal().tenant(), object);
         if (guard.isPreview()) {
             QueueContents contents = queue.contents(Runnable::run).toCompletableFuture().join();
-            return guard.answer(Map.of("changed", false), ofDeletion(name, contents, log));
+            return guard.answer(
+                    Map.of("changed", false),
+                    Loss.sum(List.of(ofDeletion(name, contents, log), ofDelayed(delaying))));
         }
         var lost = new AtomicReference<>(Loss.NONE);
         var seal = new AtomicReference<Registration>(() -> {});
@@ -82,11 +130,15 @@ record QueueLosses(
                     }
                     lost.set(loss);
                 };
-        try {
+        try (Registration _ = seal(delaying.values())) {
+            Loss delayed = ofDelayed(delaying);
+            guard.admit(delayed);
             boolean deleted =
                     topology.deleteQueue(
                             actor, name, ifUnused, () -> queue.deleteAfter(check, Runnable::run));
-            return guard.answer(Map.of("changed", deleted), requireNonNull(lost.get()));
+            return guard.answer(
+                    Map.of("changed", deleted),
+                    Loss.sum(List.of(requireNonNull(lost.get()), delayed)));
         } finally {
             requireNonNull(seal.get()).close();
         }

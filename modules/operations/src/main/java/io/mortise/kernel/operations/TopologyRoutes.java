@@ -174,28 +174,19 @@ final class TopologyRoutes {
 
     private Object delete(AdminCall call) {
         TopologyKind kind = TopologyKind.of(call);
-        AdminCall.Body body = body(call, kind, kind != TopologyKind.BINDINGS);
+        AdminCall.Body body = body(call, kind, true);
         TopologyObject object = kind.readIdentity(body);
         requireChange(call, object);
         boolean ifUnused = call.query("ifUnused").flag("ifUnused");
         var actor = new Actor(call.principal(), call.rights().host());
         if (object instanceof QueueObject queue) {
-            return losses.delete(topology(), actor, queue.name(), ifUnused, Guard.of(body));
+            return losses.delete(topology(), actor, queue, ifUnused, Guard.of(body));
         } else if (ifUnused) {
             throw AdminCall.invalid("'ifUnused' applies only to queues");
-        } else if (object instanceof ExchangeObject exchange) {
-            return delete(actor, exchange, Guard.of(body));
         }
         return object instanceof PolicyObject policy
                 ? change(actor, policy, true, Guard.of(body))
-                : Map.of("changed", topology().delete(actor, object));
-    }
-
-    private Object delete(Actor actor, ExchangeObject exchange, Guard guard) {
-        Loss loss = losses.ofExchange(topology(), actor.principal().tenant(), exchange.name());
-        guard.admit(loss);
-        boolean changed = !guard.isPreview() && topology().delete(actor, exchange);
-        return guard.answer(Map.of("changed", changed), loss);
+                : losses.delete(topology(), actor, object, Guard.of(body));
     }
 
     private Object change(Actor actor, PolicyObject policy, boolean deletes, Guard guard) {

@@ -586,6 +586,18 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         }
     }
 
+    /** Throws the refusal of an append while the log is sealed. */
+    public void requireUnsealed() {
+        lock.lock();
+        try {
+            if (seals > 0) {
+                throw SEALED.asException();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private boolean tryAppend(
             ByteBuf batches,
             @Nullable SpecialAppend special,

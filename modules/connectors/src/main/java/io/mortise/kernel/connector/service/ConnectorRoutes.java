@@ -8,6 +8,7 @@ import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminHandler;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.Guard;
+import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.audit.AuditLog;
 import io.mortise.kernel.config.Features;
@@ -387,9 +388,11 @@ final class ConnectorRoutes {
     }
 
     private Object remove(AdminCall call, Guard guard) {
+        long serial = connectors.serial(call.variable("name"));
         ConnectorDefinition connector = existing(call.variable("name"));
         boolean guarded = guard.isPreview() || guard.isConfirmation();
-        var deletion = new LinkGuard(guard, guarded ? consequences(connector) : List.of());
+        var deletion =
+                new LinkGuard(guard, guarded ? List.of(consequence(connector, serial)) : List.of());
         List<LinkFinding> findings =
                 guard.isForced() && !guarded
                         ? findingsIfKnown(connector)
@@ -398,18 +401,19 @@ final class ConnectorRoutes {
             deletion.admit(findings);
         } else {
             deletion.consent().require(connector.name(), findings);
-            connectors.remove(connector.name()).toCompletableFuture().join();
+            connectors.remove(connector.name(), serial).toCompletableFuture().join();
         }
         return deletion.answer(Map.of());
     }
 
-    private List<String> consequences(ConnectorDefinition connector) {
-        return List.of(
+    private Loss consequence(ConnectorDefinition connector, long serial) {
+        String finding =
                 links.linkedTopics(connector).isEmpty()
                         ? "connector '%s' of %s loses its positions"
                                 .formatted(connector.name(), connector.plugin())
                         : "the topics of link '%s' stop following their source, and can never be linked again"
-                                .formatted(connector.name()));
+                                .formatted(connector.name());
+        return new Loss(0, 0, List.of(finding), List.of(Loss.mark(serial + " " + finding, 0)));
     }
 
     /** Force also deletes a link whose state cannot be read. */

@@ -21,9 +21,9 @@ final class LinkGuard {
      *
      * @param consequences what the request gives up in any case, which never refuses it
      */
-    LinkGuard(Guard guard, List<String> consequences) {
+    LinkGuard(Guard guard, List<Loss> consequences) {
         this.guard = guard;
-        this.constant = consequences.stream().map(Loss::finding).toList();
+        this.constant = List.copyOf(consequences);
     }
 
     LinkConsent consent() {

@@ -116,7 +116,13 @@ final class PositionChange {
      */
     private Loss skip(String key, Partition partition, @Nullable String from) {
         String subject =
-                "%s %s %s %s".formatted(connector.name(), partition.topic().id(), key, from);
+                "%s %d %s %s %s"
+                        .formatted(
+                                connector.name(),
+                                connectors.serial(connector.name()),
+                                partition.topic().id(),
+                                key,
+                                from);
         long start = partition.logStartOffset();
         String target = targets.get(key);
         if (target != null && target.strip().toLowerCase(Locale.ROOT).equals("latest")) {

@@ -163,10 +163,7 @@ public final class AdministeredTopology implements ProtocolTopology, ExchangePub
 
     @Override
     public @Nullable String topicOfExchange(TenantId tenant, String name) {
-        Exchange exchange =
-                stored(tenant).hasExchange(name)
-                        ? inside.hosts().of(tenant).table().exchange(name)
-                        : null;
+        Exchange exchange = stored(tenant).anyExchange(name);
         String topic = exchange == null ? null : Addresses.topic(exchange);
         return topic != null && name.equals(Addresses.exchangeOfTopic(topic)) ? topic : null;
     }

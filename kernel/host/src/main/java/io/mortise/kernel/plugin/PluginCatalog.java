@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
+import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
 import io.mortise.kernel.metadata.PluginEntry;
@@ -21,6 +24,9 @@ import java.util.List;
  * they are committed.
  */
 final class PluginCatalog {
+    /** The owner of the definitions of {@link #putPrevious}. No plugin can have this id. */
+    private static final String PREVIOUS = "/previous-plugins";
+
     private final Metadata metadata;
 
     PluginCatalog(Metadata metadata) {
@@ -72,6 +78,25 @@ final class PluginCatalog {
         if (entry(id) != null) {
             commit(new PluginRemoved(id));
         }
+    }
+
+    /**
+     * Stores which jar a rollback from the installed one returns to. Fails like {@link #put}.
+     *
+     * @param previousHash empty if there is none
+     */
+    void putPrevious(String id, String installedHash, String previousHash) {
+        if (metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+            commit(new DefinitionPut(PREVIOUS, id, installedHash + " " + previousHash));
+        }
+    }
+
+    /** Returns false if {@link #putPrevious} has stored another jar for the installed one. */
+    boolean mayBePrevious(String id, String installedHash, String previousHash) {
+        String stored = metadata.image().definitions().find(new DefinitionKey(PREVIOUS, id));
+        return stored == null
+                || !stored.startsWith(installedHash + " ")
+                || stored.equals(installedHash + " " + previousHash);
     }
 
     private void commit(MetadataRecord record) {

@@ -75,11 +75,29 @@ final class PluginUpgrades {
             throw PluginHost.notCommitted(next.title() + what, refused);
         }
         store.previous().upgraded(old, former, store.entry(kept), later || !slot.isRunning());
+        if (host.changes().member() != null) {
+            sharePrevious(next.id(), kept.hash());
+        }
         store.deleteUnusedBundles();
         if (later) {
             slot.awaitRestart(withdrawn ? null : next.version());
         }
         return slot.status();
+    }
+
+    /** Lets a member that has missed changes notice that it keeps another jar than this one. */
+    private void sharePrevious(String id, String installedHash) {
+        Previous previous = store.previous().find(id);
+        try {
+            store.catalog()
+                    .putPrevious(
+                            id, installedHash, previous == null ? "" : previous.entry().hash());
+        } catch (RefusedException refused) {
+            LOG.warn(
+                    "Cannot record the previous version of plugin '{}': {}",
+                    id,
+                    refused.refusal().message());
+        }
     }
 
     private boolean waitsForRestart(PluginSlot slot, PluginDescriptor next) {
@@ -113,7 +131,9 @@ final class PluginUpgrades {
      */
     BundleFile receivePrevious(String id) throws IOException {
         Previous previous = store.previous().find(id);
-        if (previous == null) {
+        if (previous == null
+                || !store.catalog()
+                        .mayBePrevious(id, previous.replacedBy(), previous.entry().hash())) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "plugin '%s' has no previous version to return to: use 'mortise plugin upgrade FILE' with the version that you want"

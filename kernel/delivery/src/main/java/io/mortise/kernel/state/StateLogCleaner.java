@@ -10,7 +10,9 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Keeps the topic of a {@link StateLog} small. Writes snapshots of states with many changes, which
@@ -26,6 +28,12 @@ final class StateLogCleaner<V> {
 
     private static final int FOLD_BYTES = 256 * 1024;
     private static final int MAX_DELETIONS_PER_BATCH = 1_000;
+
+    /**
+     * The number of states that are not obsolete yet and go to the end of the queue in one batch.
+     * Otherwise a state that is renewed all the time would keep all states behind it.
+     */
+    private static final int MAX_PASSED = 100;
 
     private final StateCodec<V> codec;
     private final ShardStates<V> states;
@@ -96,18 +104,23 @@ final class StateLogCleaner<V> {
     boolean deleteFaded(Shard<V> shard, long now) {
         StateRecords records = appends.records();
         List<String> gone = new ArrayList<>();
-        while (!shard.fading.isEmpty() && gone.size() < MAX_DELETIONS_PER_BATCH) {
+        Set<String> waiting = new LinkedHashSet<>();
+        while (!shard.fading.isEmpty()
+                && gone.size() < MAX_DELETIONS_PER_BATCH
+                && waiting.size() < MAX_PASSED) {
             String key = shard.fading.element();
             V state = shard.states.get(key);
             if (state != null && codec.canExpire(state)) {
-                if (!codec.obsolete(state, now)) {
-                    break;
+                if (codec.obsolete(state, now)) {
+                    gone.add(key);
+                    records.delete(key, 0);
+                } else {
+                    waiting.add(key);
                 }
-                gone.add(key);
-                records.delete(key, 0);
             }
             shard.fading.remove();
         }
+        shard.fading.addAll(waiting);
         if (appends.append(shard, records, Runnable::run, null).refusal() != null) {
             shard.fading.addAll(gone);
             return false;

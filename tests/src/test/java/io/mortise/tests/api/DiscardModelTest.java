@@ -14,6 +14,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.spi.testing.Seeds;
+import io.mortise.tests.cluster.ClusterProcesses;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,11 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +40,9 @@ import java.util.stream.Stream;
 @Tag("no-rerun")
 final class DiscardModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 200 : 2;
-    private static final int STEPS = 200;
+    private static final int STEPS = 260;
+    private static final int SMALL_LIMIT = 4;
+    private static final int FAILOVERS = 4;
 
     @Test
     @Timeout(1_800)
@@ -51,6 +56,17 @@ final class DiscardModelTest {
                 }
                 new TopicDiscardRun(api, seed).play(STEPS / 2);
             }
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    @Timeout(1_800)
+    void killsAndFailoversLoseNothingThatNoConfirmedPreviewShowed(@TempDir Path folder)
+            throws Exception {
+        long seed = Seeds.choose(DiscardModelTest.class, 1);
+        try (var cluster = new ClusterProcesses(folder, 3).start()) {
+            new FailoverDiscardRun(cluster, seed).play(FAILOVERS, STEPS / 4);
         }
     }
 
@@ -85,11 +101,13 @@ final class DiscardModelTest {
             channel.confirmSelect();
             declare();
             for (int step = 0; step < STEPS; step++) {
-                switch (random.nextInt(10)) {
+                switch (random.nextInt(13)) {
                     case 0, 1, 2 -> publish();
                     case 3, 4 -> receive();
                     case 5 -> settle();
                     case 6, 7 -> preview();
+                    case 8, 9 -> rejectFromSmall();
+                    case 10 -> moveTwiceAtOnce();
                     default -> confirm();
                 }
             }
@@ -102,13 +120,46 @@ final class DiscardModelTest {
 
         private void declare() throws Exception {
             channel.queueDeclare(letters, true, false, false, Map.of());
-            channel.queueDeclare(small, true, false, false, Map.of("x-max-length", 4));
-            channel.queueDeclare(
-                    work,
-                    true,
-                    false,
-                    false,
-                    Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", letters));
+            Map<String, Object> arguments =
+                    new HashMap<>(
+                            Map.of(
+                                    "x-dead-letter-exchange",
+                                    "",
+                                    "x-dead-letter-routing-key",
+                                    letters));
+            channel.queueDeclare(work, true, false, false, arguments);
+            arguments.put("x-max-length", SMALL_LIMIT);
+            channel.queueDeclare(small, true, false, false, arguments);
+        }
+
+        /** Makes a dead letter whose replay needs room in the bounded queue. */
+        private void rejectFromSmall() throws Exception {
+            GetResponse message = channel.basicGet(small, false);
+            if (message != null) {
+                channel.basicReject(message.getEnvelope().getDeliveryTag(), false);
+                awaitIn(letters, new String(message.getBody(), UTF_8));
+            }
+        }
+
+        private void awaitIn(String queue, String value) throws InterruptedException {
+            api.await(messages(queue), it -> column(it.path("messages"), "value").contains(value));
+        }
+
+        /** Two operators fill the bounded queue, which must not push out any message. */
+        private void moveTwiceAtOnce() {
+            int room = SMALL_LIMIT - ready(small).size();
+            CompletableFuture<Integer> other =
+                    CompletableFuture.supplyAsync(
+                            () -> moveToSmall(letters), Thread::startVirtualThread);
+            assertThat(moveToSmall(work) + other.join())
+                    .as("seed %d: moved", seed)
+                    .isLessThanOrEqualTo(room);
+        }
+
+        private int moveToSmall(String queue) {
+            return api.post("/queues/" + queue + "/move", "{'to': '" + small + "'}")
+                    .path("moved")
+                    .asInt();
         }
 
         private void publish() throws Exception {
@@ -140,9 +191,7 @@ final class DiscardModelTest {
                 consumed.add(value);
             } else {
                 channel.basicReject(tag, outcome == 1);
-                api.await(
-                        messages(outcome == 1 ? work : letters),
-                        it -> column(it.path("messages"), "value").contains(value));
+                awaitIn(outcome == 1 ? work : letters, value);
             }
         }
 
@@ -178,12 +227,17 @@ final class DiscardModelTest {
             int age = random.nextInt(Math.min(previews.size(), 6));
             Preview preview = previews.get(previews.size() - 1 - age);
             List<String> before = allReady();
+            Set<String> staying = new HashSet<>(ready(small));
+            preview.shown.forEach(staying::remove);
             try {
                 JsonNode answer = api.post(preview.path, preview.confirmation);
                 declare();
                 assertThat(answer.at("/loss/count").asInt())
                         .as("seed %d: the count of %s", seed, preview)
                         .isEqualTo(before.size() - allReady().size());
+                assertThat(staying)
+                        .as("seed %d: after %s", seed, preview)
+                        .isSubsetOf(new HashSet<>(ready(small)));
                 givenUp.addAll(preview.shown);
             } catch (AssertionError failed) {
                 assertThat(failed).as("seed %d", seed).hasMessageContaining("IN_USE");

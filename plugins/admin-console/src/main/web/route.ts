@@ -23,15 +23,28 @@ function read(): Route {
 }
 
 export const route = new Store(read());
-addEventListener("hashchange", () => route.set(read()));
+addEventListener("hashchange", () => {
+  const { path, query } = route.value;
+  if (path.length === 1) orders.set(href(...path), query.get("sort") ?? "");
+  route.set(read());
+});
 
 /** The address of a page. Names may hold any character. */
 export function href(...path: string[]): string {
   return "#/" + path.map(encodeURIComponent).join("/");
 }
 
+/** The order in which each list was last shown, by its address. */
+const orders = new Map<string, string>();
+
+/** Like `href`, but a list keeps its last order. */
+export function returnTo(...path: string[]): string {
+  const sort = orders.get(href(...path));
+  return href(...path) + (sort ? `?${new URLSearchParams({ sort })}` : "");
+}
+
 export function go(...path: string[]) {
-  location.hash = href(...path);
+  location.hash = returnTo(...path);
 }
 
 /** Changes the address without a new entry in the history. */

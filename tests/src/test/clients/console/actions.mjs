@@ -81,10 +81,15 @@ export async function resetGroup() {
   await see("20", row("counting"));
   await follow("counting");
   await press("Reset offsets");
+  assert.equal(await field("Reset to", dialog).inputValue(), "");
+  await fill({ "Reset to": "earliest" });
   await press("Preview", dialog);
   await see("120", row("numbers", dialog));
   await accessible();
   await fill({ "Reset to": "offset", Offset: "42" });
+  assert.ok(await field("Partition", dialog).evaluate((it) => it.validity.valueMissing));
+  await captureDialog("reset-offsets");
+  await fill({ Partition: "0" });
   assert.equal(await button("Reset offsets", dialog).count(), 0);
   await press("Preview", dialog);
   await see("78", row("numbers", dialog));

@@ -9,6 +9,7 @@ import {
   captureDialog,
   DESKTOP,
   dialog,
+  field,
   fill,
   follow,
   gone,
@@ -89,6 +90,75 @@ export async function testWithMissingTopic(topic) {
   await press("Test connection");
   await see(`topic ${topic} does not exist`);
   await capturePage("missing-topic");
+}
+
+export async function replayIntoBoundedQueue(letters, target, fitting) {
+  await open(`queues/${target}`);
+  await see("drops the oldest messages");
+  await see("short");
+  await capturePage("queue-limits");
+  await open(`queues/${letters}`);
+  await press("Replay dead letters");
+  await press("Preview", dialog);
+  await see(`${fitting} messages would be replayed`, dialog);
+  await see(/would stay/, dialog);
+  await submit(`Replay ${fitting} messages`, `Replayed ${fitting} messages; `);
+}
+
+export async function previewPurge(queue, count) {
+  await open(`queues/${queue}`);
+  await press("Purge");
+  await see(`now ${count},`, dialog);
+}
+
+export const confirmPurge = (count) => submit("Purge queue", `Purged ${count} messages`);
+
+export async function previewResetToLatest(group, end) {
+  await open(`groups/${group}`);
+  await press("Reset offsets");
+  await fill({ "Reset to": "latest" });
+  await press("Preview", dialog);
+  await see(`skips ${end} messages`, dialog);
+}
+
+export const confirmReset = (offset, lag) => submit("Reset offsets", `at ${offset}, with a lag of ${lag}`);
+
+export async function formsShowWhatIsRequired() {
+  await open("topics");
+  await press("Create topic");
+  await fill({ Name: "week", "Keep messages for": "7" });
+  await press("Create", dialog);
+  await see("a unit, as in 7d", dialog);
+  await captureDialog("retention-unit");
+  await fill({ "Keep messages for": "7d" });
+  await submit("Create", "Created topic week");
+  for (const [kind, setting] of [
+    ["connector-kafka&type=link", "source.topics"],
+    ["connector-jdbc&type=sink", "pk.fields"],
+  ]) {
+    await open(`new-connector?plugin=${kind}`);
+    await field(setting).waitFor({ state: "visible" });
+    await capturePage(`form-${setting}`);
+  }
+}
+
+export async function listsKeepTheirChoices(blankQueue) {
+  await open("queues?sort=backlog");
+  await follow(blankQueue);
+  await press("Delete");
+  await submit("Delete queue", "Deleted");
+  await page.waitForURL(/#\/queues\?sort=backlog$/);
+  await open("audit");
+  await field("Only this user").fill("ann");
+  await page.waitForURL(/#\/audit\?user=ann$/);
+}
+
+export async function remediesFitAPhone() {
+  await open("attention");
+  await capturePage("remedies");
+  await page.setViewportSize({ ...DESKTOP, width: 390 });
+  assert.ok(await main.locator(".table").evaluate((it) => it.scrollWidth <= it.clientWidth));
+  await page.setViewportSize(DESKTOP);
 }
 
 export async function testQuery(name, outcome) {

@@ -31,14 +31,15 @@ export function AttentionTable({ entries }: { entries: Entry[] }) {
       columns={[
         [
           "What",
-          (it) => <Badge tone={URGENT.includes(it.kind) ? "bad" : "warning"}>{it.kind.replace("-", " ")}</Badge>,
-        ],
-        [
-          "Where",
           (it) => (
-            <a href={it.link.startsWith("#/") ? it.link : undefined}>
-              <Text value={it.name} most={100} />
-            </a>
+            <>
+              <Badge tone={URGENT.includes(it.kind) ? "bad" : "warning"}>{it.kind.replace("-", " ")}</Badge>
+              <div>
+                <a href={it.link.startsWith("#/") ? it.link : undefined}>
+                  <Text value={it.name} most={100} />
+                </a>
+              </div>
+            </>
           ),
           "name",
         ],

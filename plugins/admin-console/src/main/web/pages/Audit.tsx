@@ -1,10 +1,11 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
 import { useCluster } from "../api/cluster";
 import { useResource, useSettled } from "../api/hooks";
 import type { Schemas } from "../api/types";
+import { route, setQuery } from "../route";
+import { useStore } from "../store";
 import { isoTime } from "../text/format";
 import { Search } from "../ui/fields";
 import { Await, Badge, Card, Empty, Note, Page } from "../ui/layout";
@@ -35,7 +36,7 @@ function details({ query, details }: AuditEvent): string {
 }
 
 export function Audit() {
-  const [typed, setTyped] = useState("");
+  const typed = useStore(route).query.get("user") ?? "";
   const user = useSettled(typed);
   const { cursor, pager } = useCursors(user);
   const loaded = useResource<{ events: AuditEvent[]; older: string | number | null }>("/audit", {
@@ -63,7 +64,7 @@ export function Audit() {
       )}
       <Card>
         <div class="toolbar">
-          <Search label="Only this user" value={typed} onChange={setTyped} />
+          <Search label="Only this user" value={typed} onChange={(text) => setQuery({ user: text })} />
         </div>
         <Await loaded={loaded}>
           {({ older }) => (

@@ -25,7 +25,7 @@ export function ProtocolChart({
   const lines = [...protocols].map((id) => ({
     label: protocolName(id),
     colour: id,
-    values: samples.map((it) => it.protocols[id]?.[measure] ?? null),
+    values: samples.map((it) => it.protocols[id]?.[measure] ?? 0),
   }));
   const inBytes = measure.startsWith("bytes");
   return (

@@ -43,6 +43,7 @@ interface Position extends Assignment {
   offset: number;
   end: number;
   lag: number;
+  lagKnown?: boolean;
   stalled?: boolean;
 }
 
@@ -227,7 +228,7 @@ export function Group({ name }: { name: string }) {
                   ],
                   ["Committed", (it) => (group.uncommitted?.includes(it) ? "none" : count(it.offset)), "number minor"],
                   ["End", (it) => (it.end < 0 ? "unknown" : count(it.end)), "number minor"],
-                  ["Lag", (it) => (it.end < 0 ? "unknown" : count(it.lag)), "number"],
+                  ["Lag", (it) => (it.end < 0 ? "unknown" : lagOf(it)), "number"],
                 ]}
               />
             </Card>
@@ -270,27 +271,37 @@ function DeleteOffsets({ group }: { group: Details }) {
   );
 }
 
+const CHOOSE: [string, string] = ["", "choose"];
+
+/** No topic can have this name. */
+const ALL_TOPICS = "*";
+
 /** Resets a group, or creates one. Nothing happens before the preview of exactly these choices was shown. */
 function Reset({ group }: { group?: Details }) {
+  const topics = [...new Set(group?.positions.map((it) => it.topic))];
+  // A reset has no harmless default, so the user chooses its target and its topics.
   const [form, field] = useForm({
     name: group?.name ?? "",
     protocol: group?.protocol ?? "kafka",
-    to: "earliest",
+    to: group ? "" : "earliest",
     time: "",
     offset: "",
-    topic: "",
+    topic: topics.length === 1 ? topics[0] : "",
     partition: "",
   });
   const [last, setLast] = useState<Previewed<{ positions: Move[] }> & { of: object }>();
   const moves = last?.of === form ? last.shown.positions : undefined;
   const resource = group ? path`/groups/${form.name}/reset` : path`/groups/${form.name}/create`;
   const query = { protocol: form.protocol };
+  const topic = form.topic === ALL_TOPICS ? "" : form.topic;
+  // An offset has a meaning in one partition only.
+  const needsPartition = !!group && form.to === "offset";
   const body = {
     to: form.to,
     timestamp: form.to === "time" ? new Date(form.time).getTime() : undefined,
     offset: form.to === "offset" ? Number(form.offset) : undefined,
-    topic: form.topic || undefined,
-    partition: form.topic && form.partition ? Number(form.partition) : undefined,
+    topic: topic || undefined,
+    partition: topic && form.partition ? Number(form.partition) : undefined,
   };
   const show = async () =>
     setLast({ ...(await preview<{ positions: Move[] }>("POST", resource, body, query)), of: form });
@@ -324,21 +335,31 @@ function Reset({ group }: { group?: Details }) {
       <div class="field-row">
         <Select
           label={group ? "Reset to" : "Start at"}
-          options={["earliest", "latest", "time", "offset"]}
+          required={!!group}
+          options={[...(group ? [CHOOSE] : []), "earliest", "latest", "time", "offset"]}
           {...field("to")}
         />
         {form.to === "time" && <Input label="Time" required type="datetime-local" {...field("time")} />}
         {form.to === "offset" && <Input label="Offset" required digits {...field("offset")} />}
-        {group ? (
+        {topics.length ? (
           <Select
             label="Topic"
-            options={[["", "all"], ...new Set(group.positions.map((it) => it.topic))]}
+            required
+            options={[CHOOSE, ...topics, ...(needsPartition ? [] : [[ALL_TOPICS, "all"] as [string, string]])]}
             {...field("topic")}
           />
         ) : (
           <Input label="Topic" required {...field("topic")} />
         )}
-        {form.topic && <Input label="Partition" digits placeholder="all" {...field("partition")} />}
+        {topic && (
+          <Input
+            label="Partition"
+            digits
+            required={needsPartition}
+            placeholder={needsPartition ? undefined : "all"}
+            {...field("partition")}
+          />
+        )}
       </div>
       {moves && last!.loss.count > 0 && (
         <Note tone="warning">The group skips {plural(last!.loss.count, "message")} that it has not read.</Note>

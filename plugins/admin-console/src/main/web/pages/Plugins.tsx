@@ -272,7 +272,7 @@ function Review({ bundle, faults, warnings = [], signer, plan }: Verdict & { bun
       .join(": ");
   };
   return (
-    <FormDialog title={`${action} plugin`} action={action} disabled={!plan} onSubmit={install}>
+    <FormDialog title={`${action} plugin`} action={action} disabled={!plan || faults.length > 0} onSubmit={install}>
       {plan && (
         <Facts
           rows={[
@@ -323,7 +323,7 @@ function Review({ bundle, faults, warnings = [], signer, plan }: Verdict & { bun
           ]}
         />
       )}
-      {faults.length > 0 && <Note tone="bad">{list(faults)}</Note>}
+      {faults.length > 0 && <Note tone="bad">{list([...new Set(faults)])}</Note>}
       {warnings.length > 0 && <Note tone="warning">{list(warnings)}</Note>}
       {plan && bundle.jar && (
         <Note tone="warning">

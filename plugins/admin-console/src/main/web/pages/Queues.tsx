@@ -128,8 +128,11 @@ export function Queue({ name }: { name: string }) {
           </button>
         </>
       )}
-      {messages.some((it) => it.death) && (
-        <button class="primary" onClick={() => openDialog(<TakeMessages queue={name} action="replay" />)}>
+      {!loaded.data.streamTopic && !loaded.data.sharedSubscription && (
+        <button
+          class={messages.some((it) => it.death) ? "primary" : undefined}
+          onClick={() => openDialog(<TakeMessages queue={name} action="replay" />)}
+        >
           Replay dead letters
         </button>
       )}

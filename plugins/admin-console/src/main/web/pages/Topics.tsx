@@ -91,6 +91,8 @@ function CreateTopic() {
   const [more, setMore] = useState<Pair[]>([]);
   const create = async () => {
     const { name, partitions, ...chosen } = form;
+    if (/^\s*\+?\d+\s*$/.test(chosen["retention.ms"]))
+      throw new Error(`Give "Keep messages for" a unit, as in ${chosen["retention.ms"].trim()}d: ms, s, m, h or d.`);
     const configs = Object.fromEntries([...Object.entries(chosen).filter(([, value]) => value), ...more]);
     await change("POST", "/topics", { name, partitions: partitions ? Number(partitions) : undefined, configs });
     go("topics", name);

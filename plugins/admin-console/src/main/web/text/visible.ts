@@ -22,7 +22,8 @@ export function escaped(character: string): string {
 
 /** Ordinary text at even indexes, one hidden character at each odd one. */
 export function splitAtHidden(text: string): string[] {
-  return text.split(HIDDEN);
+  // Text of nothing but spaces would be invisible, and so would a link with it.
+  return text.split(text.trim() ? HIDDEN : /(.)/su);
 }
 
 /** The text with its hidden characters written out, for where no markup is possible. */

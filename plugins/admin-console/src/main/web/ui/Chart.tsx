@@ -11,6 +11,7 @@ export interface Line {
   label: string;
   /** Name of a CSS variable, without its dashes. */
   colour: string;
+  /** Null where the value is unknown, which leaves a gap. */
   values: (number | null)[];
 }
 
@@ -26,6 +27,8 @@ interface Props {
 
 const HEIGHT = 170;
 const WHOLE_STEPS = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
+
+const shown = (format: Props["format"], value?: number | null) => (value === null ? "unknown" : format(value ?? 0));
 
 function options({ lines, format, whole }: Props, width: number): uPlot.Options {
   const style = getComputedStyle(document.documentElement);
@@ -69,7 +72,7 @@ function options({ lines, format, whole }: Props, width: number): uPlot.Options 
         fill: colour(line.colour) + "14",
         width: 1.75,
         points: { show: false },
-        value: (plot, _, series, index) => format(at(plot, series, index) ?? 0),
+        value: (plot, _, series, index) => shown(format, at(plot, series, index)),
       })),
     ],
   };
@@ -90,7 +93,7 @@ export function Chart(props: Props) {
     };
   }, [useStore(dark), props.lines.map((line) => line.label).join()]);
   useLayoutEffect(() => plot.current!.setData(data));
-  const now = props.lines.map((line) => `${line.label} ${props.format(line.values.at(-1) ?? 0)}`).join(", ");
+  const now = props.lines.map((line) => `${line.label} ${shown(props.format, line.values.at(-1))}`).join(", ");
   return (
     <section class="card">
       <div class="card-head">

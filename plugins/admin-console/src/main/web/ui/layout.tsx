@@ -4,7 +4,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Loaded } from "../api/hooks";
-import { href } from "../route";
+import { returnTo } from "../route";
 import { protocolName, words } from "../text/format";
 import { visible } from "../text/visible";
 import { Icon } from "./Icon";
@@ -27,7 +27,7 @@ export function Page({ title, about, parent, actions, children }: PageProps) {
       <div class="page-head">
         <div>
           {parent && (
-            <a class="parent" href={href(parent[1])}>
+            <a class="parent" href={returnTo(parent[1])}>
               {parent[0]}
             </a>
           )}

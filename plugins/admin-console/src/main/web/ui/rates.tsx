@@ -41,7 +41,10 @@ interface HistoryProps {
 }
 
 export function History({ resource, query, backlog }: HistoryProps) {
-  const loaded = useResource<{ samples: { time: number; rates: Rates; size: number }[] }>(`${resource}/history`, query);
+  const loaded = useResource<{ samples: { time: number; rates: Rates; size: number; sizeKnown?: boolean }[] }>(
+    `${resource}/history`,
+    query,
+  );
   return (
     <Await loaded={loaded}>
       {({ samples }) => {
@@ -63,7 +66,13 @@ export function History({ resource, query, backlog }: HistoryProps) {
               <Chart
                 title={backlog}
                 times={times}
-                lines={[{ label: "Messages", colour: "accent", values: samples.map((it) => it.size) }]}
+                lines={[
+                  {
+                    label: "Messages",
+                    colour: "accent",
+                    values: samples.map((it) => (it.sizeKnown === false ? null : it.size)),
+                  },
+                ]}
                 format={compact}
                 whole
               />

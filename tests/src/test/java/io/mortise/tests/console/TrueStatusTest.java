@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 
 import io.mortise.tests.process.AdminClient;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,7 +166,7 @@ class TrueStatusTest {
     void eachFullQueueIsNamedForBothVersionsOfAmqp() throws Exception {
         Channel channel = clients.amqp("bounded");
         Map<String, Object> limit = Map.of("x-max-length", 1, "x-overflow", "reject-publish");
-        for (String queue : List.of("full-091", "full-10")) {
+        for (String queue : List.of("full-091", "full-10", "full-tx")) {
             channel.queueDeclare(queue, true, false, false, limit);
             publish(channel, queue, 1);
         }
@@ -175,6 +177,10 @@ class TrueStatusTest {
                     "both full queues",
                     () -> {
                         publish(channel, "full-091", 1);
+                        Channel transacted = channel.getConnection().createChannel();
+                        transacted.txSelect();
+                        publish(transacted, "full-tx", 1);
+                        assertThatThrownBy(transacted::txCommit).isInstanceOf(IOException.class);
                         assertThatThrownBy(
                                         () ->
                                                 jms.createProducer()
@@ -182,14 +188,94 @@ class TrueStatusTest {
                                 .isInstanceOf(JMSRuntimeException.class)
                                 .hasMessageContaining("is full");
                         return entry("queue-full", "full-091") != null
-                                && entry("queue-full", "full-10") != null;
+                                && entry("queue-full", "full-10") != null
+                                && entry("queue-full", "full-tx") != null;
                     });
         }
 
         assertThat(broker.command("status"))
                 .contains("queue-full 'full-091'", "queue-full 'full-10'", "length limit")
                 .doesNotContain("publisher-refused");
+        browser.step("remediesFitAPhone");
         browser.step("causeOf", "full-091", "First messages");
+    }
+
+    @Test
+    void aReplayStopsAtTheLimitOfAPolicyThatTheQueueShows() throws Exception {
+        Channel channel = clients.amqp("letters");
+        channel.queueDeclare("pdead", true, false, false, Map.of());
+        channel.queueDeclare(
+                "pw",
+                true,
+                false,
+                false,
+                Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "pdead"));
+        // The page shows fewer messages than precede the dead letters.
+        publish(channel, "pdead", 60);
+        publish(channel, "pw", 10);
+        channel.waitForConfirmsOrDie();
+        for (int i = 0; i < 10; i++) {
+            channel.basicReject(
+                    channel.basicGet("pw", false).getEnvelope().getDeliveryTag(), false);
+        }
+        until("the dead letters", () -> channel.messageCount("pdead") == 70);
+        api.call(
+                "PUT",
+                "/topology/policies",
+                Map.of("name", "short", "pattern", "^pw$", "definition", Map.of("max-length", 5)));
+        publish(channel, "pw", 3);
+        channel.waitForConfirmsOrDie();
+
+        browser.step("replayIntoBoundedQueue", "pdead", "pw", 2);
+
+        assertThat(channel.messageCount("pw")).isEqualTo(5);
+        assertThat(channel.messageCount("pdead")).isEqualTo(68);
+    }
+
+    @Test
+    void aDiscardTakesTheOldestMessagesWhateverTheirPriority() throws Exception {
+        Channel channel = clients.amqp("priorities");
+        channel.queueDeclare("urgent", true, false, false, Map.of("x-max-priority", 5));
+        for (int i = 0; i < 10; i++) {
+            var properties = new AMQP.BasicProperties.Builder().priority(i < 7 ? 0 : 5).build();
+            channel.basicPublish("", "urgent", properties, Integer.toString(i).getBytes(UTF_8));
+        }
+        channel.waitForConfirmsOrDie();
+
+        browser.step("discardMessages", "urgent", 3);
+
+        assertThat(api.call("GET", "/queues/urgent/messages").findValuesAsText("value"))
+                .containsExactlyInAnyOrder("3", "4", "5", "6", "7", "8", "9");
+    }
+
+    @Test
+    void aPurgeAndAResetSpareWhatArrivesAfterTheirPreviews() throws Exception {
+        broker.command("queue", "create", "purged");
+        Channel channel = clients.amqp("late");
+        publish(channel, "purged", 5);
+        channel.waitForConfirmsOrDie();
+        browser.step("previewPurge", "purged", 5);
+        publish(channel, "purged", 2);
+        channel.waitForConfirmsOrDie();
+        browser.step("confirmPurge", 5);
+        assertThat(channel.messageCount("purged")).isEqualTo(2);
+
+        broker.command("topic", "create", "skipped", "--partitions", "1");
+        broker.command("group", "create", "skipper", "--topic", "skipped", "--to", "earliest");
+        Map<String, ?> message = Map.of("topic", "skipped", "value", "1");
+        api.call("POST", "/messages", message);
+        api.call("POST", "/messages", message);
+        browser.step("previewResetToLatest", "skipper", 2);
+        api.call("POST", "/messages", message);
+        browser.step("confirmReset", 2, 1);
+    }
+
+    @Test
+    void formsShowWhatIsRequiredAndListsKeepTheirChoices() throws Exception {
+        clients.amqp("blank").queueDeclare(" ", true, false, false, Map.of());
+
+        browser.step("formsShowWhatIsRequired");
+        browser.step("listsKeepTheirChoices", "\\u0020");
     }
 
     private static void publish(Channel channel, String queue, int count) throws Exception {

@@ -243,7 +243,11 @@ public final class RequestAudit {
         AdminCall.Query query = call.query("limit", "before", "from", "user");
         int limit = (int) query.number("limit", 100, 1, 1_000);
         String user = query.text("user");
-        Predicate<JsonNode> wanted = it -> user.isEmpty() || it.path("user").asText().equals(user);
+        Predicate<JsonNode> wanted =
+                it -> {
+                    String name = it.path("user").asText();
+                    return user.isEmpty() || name.equals(user) || name.startsWith(user + "@");
+                };
         if (query.has("from") && query.has("before")) {
             throw AdminCall.invalid("give 'from' or 'before', not both");
         }

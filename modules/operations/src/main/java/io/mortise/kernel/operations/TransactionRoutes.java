@@ -125,6 +125,9 @@ final class TransactionRoutes {
         Partition partition = open.partition;
         long start = open.producer.transactionStartOffset();
         Duration age = ages.age(partition, start, clock.nanoTime());
+        // The age begins anew at a restart, but the transaction is older than its last write.
+        long idleSeconds =
+                TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis() - open.producer.lastUseMillis());
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         row.put("topic", partition.topic().name());
         row.put("partition", partition.index());
@@ -136,7 +139,7 @@ final class TransactionRoutes {
         row.put("firstOffset", start);
         row.put("hidden", Math.max(0, partition.highWatermark() - start));
         row.put("lastWrite", open.producer.lastUseMillis());
-        row.put("openSeconds", age == null ? null : age.toSeconds());
+        row.put("openSeconds", age == null ? null : Math.max(age.toSeconds(), idleSeconds));
         return row;
     }
 }

@@ -37,7 +37,7 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
 
     @Override
     public List<Setting> settings() {
-        List<Setting> settings = new ArrayList<>(Cluster.settings(KafkaSource.CONSUMER));
+        List<Setting> settings = new ArrayList<>();
         Stream.of(
                         Setting.list(KafkaSource.TOPICS, "Comma-separated remote topics to copy."),
                         Setting.text(
@@ -69,6 +69,7 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                                 .oneOf("zstd", "lz4", "snappy", "gzip", "none")
                                 .orElse("zstd"))
                 .forEach(it -> settings.add(it.in(GROUP)));
+        settings.addAll(Cluster.settings(KafkaSource.CONSUMER));
         return settings;
     }
 

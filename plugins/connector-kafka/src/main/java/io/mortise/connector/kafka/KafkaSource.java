@@ -50,7 +50,7 @@ final class KafkaSource extends KafkaReader {
 
     @Override
     public List<Setting> settings() {
-        List<Setting> settings = new ArrayList<>(Cluster.settings(CONSUMER));
+        List<Setting> settings = new ArrayList<>();
         settings.add(Setting.list(TOPICS, "Comma-separated remote topics to read.").in("Records"));
         settings.add(
                 Setting.text(
@@ -96,6 +96,7 @@ final class KafkaSource extends KafkaReader {
                         .orElse("0")
                         .in("Records"));
         settings.add(Bridge.NAME.in("Records"));
+        settings.addAll(Cluster.settings(CONSUMER));
         return settings;
     }
 

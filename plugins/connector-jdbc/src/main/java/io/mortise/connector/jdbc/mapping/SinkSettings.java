@@ -10,6 +10,7 @@ import io.mortise.spi.connector.Settings;
 
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -38,6 +39,7 @@ public record SinkSettings(
         MissingFields missingFields,
         boolean round,
         ZoneId zone) {
+    private static final String KEYS = "Primary key";
     private static final String ROWS = "Rows";
     private static final String TABLES = "Tables";
 
@@ -88,7 +90,7 @@ public record SinkSettings(
                                         "upsert (one row per key, needs pk.fields) or insert")
                                 .oneOf("upsert", "insert")
                                 .orElse("upsert")
-                                .in(ROWS),
+                                .in(KEYS),
                         Setting.text(
                                         "pk.mode",
                                         "source of the primary key: record_key (the record's key,"
@@ -96,12 +98,12 @@ public record SinkSettings(
                                                 + " (fields of the value)")
                                 .oneOf("record_key", "record_value")
                                 .orElse("record_key")
-                                .in(ROWS),
+                                .in(KEYS),
                         Setting.list(
                                         "pk.fields",
                                         "columns of the primary key; upsert needs a unique index on"
                                                 + " exactly these")
-                                .in(ROWS),
+                                .in(KEYS),
                         KeyConflicts.SETTING.in(ROWS),
                         Setting.flag(
                                         "delete.enabled",
@@ -141,6 +143,8 @@ public record SinkSettings(
                                             + " that has one")
                                 .orElse("UTC")
                                 .in(ROWS)));
+        // A form shows its first group unfolded, and the default insert.mode needs pk.fields.
+        settings.sort(Comparator.comparing(it -> !it.group().equals(KEYS)));
         return settings;
     }
 

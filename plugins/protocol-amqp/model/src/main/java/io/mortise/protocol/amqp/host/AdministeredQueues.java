@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.queue.DeathReason;
+import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBufUtil;
@@ -57,6 +58,7 @@ public final class AdministeredQueues implements ProtocolQueues {
         if (queue.isArtemis()) {
             details.put("defaults", "Artemis");
         }
+        addLimits(details, hosts.of(tenant).policies().ofQueue(queue), queue.settings());
         DeadLetterTarget target = queue.settings().deadLetters();
         if (target != null) {
             details.put(
@@ -72,6 +74,34 @@ public final class AdministeredQueues implements ProtocolQueues {
                         (argument, value) ->
                                 details.put("argument " + argument, String.valueOf(value.value())));
         return new Description(queue.name(), details);
+    }
+
+    /** Adds the policies that apply, and the limits that result from them and the arguments. */
+    private static void addLimits(
+            Map<String, String> details, Policies.Effective policies, QueueSettings settings) {
+        if (policies.policy() != null) {
+            details.put("policy", policies.policy().name());
+        }
+        if (policies.operatorPolicy() != null) {
+            details.put("operator policy", policies.operatorPolicy().name());
+        }
+        QueueOptions options = settings.options();
+        addLimit(details, "length limit", options.maxMessages(), " messages");
+        addLimit(details, "size limit", options.maxBytes(), " bytes");
+        if (options.maxMessages() >= 0 || options.maxBytes() >= 0) {
+            boolean drops = options.overflow() == QueueOptions.Overflow.DROP_HEAD;
+            details.put("when full", drops ? "drops the oldest messages" : "refuses publishers");
+        }
+        addLimit(details, "messages expire after", options.messageTtlMillis(), " ms");
+        addLimit(details, "delivery limit", options.deliveryLimit(), "");
+        addLimit(details, "deleted if unused for", settings.expiresMillis(), " ms");
+    }
+
+    private static void addLimit(
+            Map<String, String> details, String name, long limit, String unit) {
+        if (limit >= 0) {
+            details.put(name, limit + unit);
+        }
     }
 
     @Override

@@ -73,8 +73,6 @@ final class PublishHandler {
             PublishCallback outcome =
                     outcomes.of(channel, method, refused ? 0 : number, targets.count());
             if (refused) {
-                TrafficMeter meter = channel.connection().connection().meter();
-                targets.refusing().forEach(it -> meter.refusedByFullQueue(it.name()));
                 refuse(channel, method, properties, body, targets);
                 outcome = number == 0 ? outcome : thenNack(channel, number, targets, outcome);
             }
@@ -296,6 +294,8 @@ final class PublishHandler {
             ByteBuf body,
             Targets targets) {
         if (!targets.refusing().isEmpty()) {
+            TrafficMeter meter = channel.connection().connection().meter();
+            targets.refusing().forEach(it -> meter.refusedByFullQueue(it.name()));
             router.deadLetterRefused(
                     channel.connection(),
                     targets,

@@ -129,7 +129,7 @@ final class TransactionCoordinator implements ReceivingLink.Receiver {
             // Qpid JMS reports the standard condition as "in doubt", and any other as a rollback.
             link.reject(
                     request,
-                    new ConditionException(
+                    error.reworded(
                             link.connection().isQpidJms()
                                     ? error.condition()
                                     : TransactionErrors.TRANSACTION_ROLLBACK,

@@ -54,6 +54,11 @@ public final class ConditionException extends RuntimeException {
         return fullQueue;
     }
 
+    /** Returns an error with the same {@link #fullQueue}. */
+    public ConditionException reworded(Symbol otherCondition, String description) {
+        return new ConditionException(otherCondition, description, fullQueue);
+    }
+
     /** Returns the error for a feature that the broker does not have. */
     public static ConditionException notImplemented(String feature) {
         return new ConditionException(AmqpError.NOT_IMPLEMENTED, "not supported: " + feature);

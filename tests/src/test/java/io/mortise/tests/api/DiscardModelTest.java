@@ -65,7 +65,9 @@ final class DiscardModelTest {
     void killsAndFailoversLoseNothingThatNoConfirmedPreviewShowed(@TempDir Path folder)
             throws Exception {
         long seed = Seeds.choose(DiscardModelTest.class, 1);
-        try (var cluster = new ClusterProcesses(folder, 3).start()) {
+        // The model expects no election other than those that it causes.
+        String timeout = "electionTimeoutMillis: 5000";
+        try (var cluster = new ClusterProcesses(folder, 3, "", timeout).start()) {
             new FailoverDiscardRun(cluster, seed).play(FAILOVERS, STEPS / 4);
         }
     }

@@ -62,6 +62,7 @@ class TrueStatusTest {
         broker = new BrokerProcess(folder).start();
         api = new AdminClient(broker);
         broker.command("plugin", "install", "connector-file");
+        broker.command("plugin", "install", "connector-kafka");
         browser = new Browser(broker);
         browser.step("logInByLink", Browser.token(broker.command("console")));
     }
